@@ -8,9 +8,9 @@ major_changes:
     before it admits pods. The plans of maintenance and upgrades name the pods that stop, and a restore of etcd the claims without data.
 breaking_changes:
   - >-
-    Volumes - With ``plainkube_storage`` and a backup repository, every node gets the credentials of the repository's server, and stores
-    its volumes there. Before the update, make room on the server, let the nodes reach it, or mount a directory on them. Give nodes an
-    account of their own with ``local_volumes_environment``, and annotate claims that need no backup with
+    Volumes - With ``plainkube_storage`` and a backup repository, every node stores its volumes on the repository's server. Before the
+    update, make room there, and let the nodes reach it. The run stops until nodes without etcd have
+    `an account of their own <docs/volumes.md#where-backups-are>`__. Annotate claims that need no backup with
     ``backup.plainkube.io/skip: "true"``. Databases need `a dump or commands <docs/volumes.md#databases>`__.
   - >-
     Volumes - ``plainkube_drain_discard`` no longer lets a removal leave volumes behind. Name each claim in ``local_volumes_discard``,

@@ -3,12 +3,13 @@ volume-backup:
   purpose: backs up the node's local volumes, and tests the backups
   hosts: nodes
   phase: services
-  when: "{{ plainkube_storage | bool and plainkube_backup_repository | length > 0 }}"
+  when: "{{ __local_volumes_has_backups }}"
   option: "`plainkube_storage` and `plainkube_backup_repository`"
   when_off: remove
   after:
-    - {tasks: _first, when: "{{ plainkube_storage | bool and plainkube_backup_repository | length > 0 and 'volume-backup' not in __cluster_found }}"}
+    - {tasks: _first, when: "{{ __local_volumes_has_backups and 'volume-backup' not in __cluster_found }}"}
   validators:
+    inputs: roles.local_volumes.hooks.shared_account
     warnings: roles.local_volumes.hooks.one_copy
   packages: "{{ __local_volumes_restic }}"
   rights: [objects/volume-backup.yml.j2]

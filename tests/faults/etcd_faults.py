@@ -111,7 +111,7 @@ def destroy(lab: Lab, host: str) -> None:
 
 
 @contextmanager
-def backup_store(lab: Lab, folder: Path) -> Iterator[str]:
+def backup_store(lab: Lab, folder: Path, access: dict[str, str] = STORE_ACCESS) -> Iterator[str]:
     """Run an S3 server on the lab's gateway address, backed by a folder, and yield a restic repository URL."""
     fill_mirror("versitygw")
     (server, *_others) = (cache_folder() / "mirror" / "versitygw").glob("*/linux/amd64/versitygw")
@@ -128,8 +128,8 @@ def backup_store(lab: Lab, folder: Path) -> Iterator[str]:
             [str(binary), "--port", f"{gateway}:{port}", "posix", str(folder / "files")],
             env={
                 "PATH": os.environ["PATH"],
-                "ROOT_ACCESS_KEY": STORE_ACCESS["AWS_ACCESS_KEY_ID"],
-                "ROOT_SECRET_KEY": STORE_ACCESS["AWS_SECRET_ACCESS_KEY"],
+                "ROOT_ACCESS_KEY": access["AWS_ACCESS_KEY_ID"],
+                "ROOT_SECRET_KEY": access["AWS_SECRET_ACCESS_KEY"],
             },
             stdout=log,
             stderr=log,

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 import shutil
 from types import SimpleNamespace
@@ -20,6 +21,7 @@ from updates import PREVIOUS, install_with
 
 NAME, LEDGER = "faults-volumes", "shop/data-ledger-0"
 VOLUMES = "/var/lib/plainkube-volumes"
+NODES_ACCESS = {"AWS_ACCESS_KEY_ID": "nodes", "AWS_SECRET_ACCESS_KEY": "only-for-volumes"}
 
 
 def install(lab, folder):
@@ -40,22 +42,22 @@ def start_applications(lab):
     db.await_commits()
 
 
-def world_of(lab, repository):
-    variables = {"plainkube_backup_repository": repository, "plainkube_backup_environment": STORE_ACCESS}
-    # Only the test takes backups, so that it knows the last one.
-    variables["local_volumes_calendar"] = "2099-01-01"
-    return SimpleNamespace(lab=lab, db=Database(lab, "node-1"), variables=variables)
-
-
 @pytest.fixture(scope="module")
 def world(tmp_path_factory):
     fill_mirror("local-path-provisioner", "busybox")
     lab = Lab(FOLDER / "inventories" / NAME)
     lab.renew()
-    with backup_store(lab, tmp_path_factory.mktemp("store")) as repository:
+    with (
+        backup_store(lab, tmp_path_factory.mktemp("store")) as repository,
+        backup_store(lab, tmp_path_factory.mktemp("store"), NODES_ACCESS) as of_nodes,
+    ):
         install(lab, tmp_path_factory.mktemp("release"))
         start_applications(lab)
-        yield world_of(lab, repository)
+        variables = {"plainkube_backup_repository": repository, "plainkube_backup_environment": STORE_ACCESS}
+        # Only the test takes backups, so that it knows the last one.
+        variables["local_volumes_calendar"] = "2099-01-01"
+        account = {"local_volumes_repository": of_nodes, "local_volumes_environment": NODES_ACCESS}
+        yield SimpleNamespace(lab=lab, db=Database(lab, "node-1"), variables=variables, account=account)
 
 
 def play(world, playbook, *words, code=0, **extra):
@@ -80,6 +82,8 @@ def backed_up(world):
 def test_the_update_backs_up_existing_volumes_and_restarts_no_pod(world):
     containers = "get pods -A -l 'app in (db, ledger)' -o jsonpath={.items[*].status.containerStatuses[*].containerID}"
     before = world.db.kubectl(containers)
+    assert "node-2, node-3: local_volumes_environment: is not set" in play(world, "site.yml", code=2)
+    world.variables |= world.account
     play(world, "site.yml")
 
     def journal():
@@ -96,17 +100,22 @@ def test_the_units_work_in_their_sandbox_and_a_node_opens_no_other_repository(wo
         world.lab.each([*world.lab.nodes], f"systemctl start volume-backup@{unit}")
     assert "restored and verified" in world.lab.ssh("node-3", "journalctl -u volume-backup@rehearse")
     environment = "set -a; . /etc/plainkube/volume-backup/environment; RESTIC_REPOSITORY=${RESTIC_REPOSITORY%/*}"
-    for other in ("", f"/volumes-{NAME}-node-2"):
-        assert "wrong password" in world.lab.ssh("node-3", f"{environment}{other}; restic snapshots 2>&1", fatal=False)
+    other = f"{environment}/volumes-{NAME}-node-2; restic snapshots 2>&1"
+    assert "wrong password" in world.lab.ssh("node-3", other, fatal=False)
+    search = f"grep -rl {STORE_ACCESS['AWS_SECRET_ACCESS_KEY']} /etc /root /var/lib/volume-backup"
+    assert [host for host, found in world.lab.each([*world.lab.nodes], search, fatal=False).items() if found] == [
+        "node-1"
+    ]
 
 
 def test_a_failing_dump_fails_the_backup_and_the_check(world):
     world.db.kubectl("-n bank exec db-0 -c db -- sh -c 'touch /data/fail'")
     assert "the dump of the pod db-0 has failed" in play(world, "backup_volumes.yml", code=2)
     assert f"{CLAIM} on {world.db.node()}: its last backup has failed" in play(world, "verify_cluster.yml", code=2)
+    assert f"{CLAIM}: its last backup has failed" in play(world, "status.yml", code=2)
     world.db.kubectl("-n bank exec db-0 -c db -- sh -c 'rm /data/fail'")
     backed_up(world)
-    play(world, "verify_cluster.yml")
+    assert "volumes 2 of 2, the oldest" in play(world, "status.yml")
 
 
 def test_a_move_loses_no_commit_and_needs_no_repository(world):
@@ -123,6 +132,7 @@ def test_the_next_run_completes_a_killed_move(world):
     db, extra = world.db, {**world.variables, "claim": CLAIM, "to": "node-2"}
     run = KilledRun(world.lab.site_command(extra=extra, playbook="playbooks/move_volume.yml"))
     run.when(lambda: "waiting for the end of bank/db-0" in run.output)
+    assert f"the move or restore of {CLAIM} is not finished" in play(world, "status.yml", code=2)
     play(world, "move_volume.yml", claim=CLAIM, to="node-2")
     assert (db.await_commits().keys() - db.rows(), db.node()) == (set(), "node-2")
     assert "9905" not in world.lab.ssh("node-3", "ss -ltn")
@@ -188,14 +198,30 @@ def test_a_deleted_namespace_gets_its_data_back(world):
     assert rows - db.rows() == set()
 
 
+def twin_lab(lab, folder):
+    """Return one host in the network of the lost cluster, where the repositories are."""
+    shutil.copytree(lab.inventory, folder)
+    variables = {"lab_name": f"{NAME}-twin", "plainkube_twin_of": NAME, "plainkube_twin_password": "only-for-this-lab"}
+    hosts = {"hosts": {"spare": {"ansible_host": "10.89.62.21"}}}
+    groups = dict.fromkeys(("etcd", "control_plane", "workers"), hosts)
+    everything = {"vars": {**variables, "plainkube_storage": True}, "children": groups}
+    (folder / "hosts.yml").write_text(json.dumps({"all": everything}))
+    return Lab(folder)
+
+
 def test_a_twin_fills_its_volumes_before_it_admits_pods(world, tmp_path):
     lines, rows = ledger(world), backed_up(world)
     play(world, "backup_etcd.yml")
     shutil.copytree(lab_folder(NAME) / "state", tmp_path / "state")
     world.lab.lab("destroy")
-    twin = SimpleNamespace(lab=Lab(FOLDER / "inventories/faults-volumes-twin"), variables={})
-    twin.db, repository = Database(twin.lab, "spare"), world.variables["plainkube_backup_repository"]
-    twin.variables = {"plainkube_twin_repository": repository, "plainkube_twin_environment": STORE_ACCESS}
+    twin = SimpleNamespace(lab=twin_lab(world.lab, tmp_path / "twin"))
+    twin.db, repository = Database(twin.lab, "spare"), world.account["local_volumes_repository"]
+    twin.variables = {
+        "plainkube_twin_repository": world.variables["plainkube_backup_repository"],
+        "plainkube_twin_environment": STORE_ACCESS,
+        "local_volumes_twin_repository": repository,
+        "local_volumes_twin_environment": NODES_ACCESS,
+    }
     twin.lab.renew()
     assert "Local volumes have one copy" in play(twin, "site.yml")
     twin.db.import_image()

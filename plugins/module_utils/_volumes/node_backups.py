@@ -78,8 +78,8 @@ def opened(configuration: Configuration, replaced: bool = False) -> Repository:
     """Return the node's repository. It is created for the first volume. Raises BackupError."""
     repository = Repository(configuration)
     parent = Path(repository.repository).parent
-    if parent.is_absolute() and not (parent / "config").exists():
-        raise BackupError(f"{parent} is not the repository of etcd's backups. Mount its file system on this node")
+    if parent.is_absolute() and not (parent.is_mount() or (parent / "config").exists()):
+        raise BackupError(f"{parent} is neither a mount point nor etcd's repository. Mount it on this node")
     if not find_repository(configuration, repository, replaced, advice=REPLACED).id:
         repository.run("init")
         find_repository(configuration, repository, replaced=True)
@@ -269,3 +269,9 @@ def report(paths: Mapping[str, str], path: str = CONFIGURATION) -> dict[str, Any
             "exists": Path(directory).is_dir(),
         }
     return found
+
+
+def own_report(path: str = CONFIGURATION) -> dict[str, Any]:
+    """Return report() for the volumes that this node had when it last asked."""
+    known = known_volumes(load_configuration(path)) if Path(path).exists() else []
+    return report({volume.uid: volume.path for volume in known}, path)

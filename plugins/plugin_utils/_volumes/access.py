@@ -15,7 +15,7 @@ from .._run.no_log import without_logging
 # They are not task arguments, since callbacks could show them. By whether the backups are those of another cluster.
 SECRETS = {
     False: ("plainkube_backup_password", "local_volumes_environment", "local_volumes_sftp_key"),
-    True: ("plainkube_twin_password", "plainkube_twin_environment", "twin_sftp_key"),
+    True: ("plainkube_twin_password", "local_volumes_twin_environment", "local_volumes_twin_sftp_key"),
 }
 
 

@@ -17,3 +17,5 @@ local_volumes_confirm: "{{ confirm | default('', true) }}"
 local_volumes_discard: []
 local_volumes_new_repository: false
 local_volumes_twin_repository: "{{ plainkube_twin_repository }}"
+local_volumes_twin_environment: "{{ plainkube_twin_environment }}"
+local_volumes_twin_sftp_key: "{{ twin_sftp_key | default('') }}"

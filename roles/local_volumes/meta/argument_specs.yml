@@ -9,18 +9,21 @@ argument_specs:
         type: str
         # +derived: "{{ etcd_backup_repository | default(plainkube_backup_repository) }}"
         # +syntax: line
-        description: Address in the syntax of restic, below which each node has a repository of its own.
+        # +marks: [per_cluster]
+        description: Address in the syntax of restic, below which each node has a repository of its own. If empty, volumes have no backups.
       local_volumes_environment:
         type: dict
         # +derived: "{{ etcd_backup_environment | default(plainkube_backup_environment) }}"
         # +syntax: {"{}": environment_name, ".*": secret}
-        description: Environment variables for the server of these repositories. Every node gets them.
+        # +marks: [per_cluster]
+        description: Environment variables for the server of these repositories. Hosts without etcd never get those of etcd by default.
         no_log: true
       local_volumes_sftp_key:
         type: str
         # +derived: "{{ etcd_backup_sftp_key | default('') }}"
         # +syntax: free
-        description: Private SSH key for an C(sftp:) repository. Every node gets it.
+        # +marks: [per_cluster]
+        description: Private SSH key for an C(sftp:) repository. Hosts without etcd never get that of etcd by default.
         no_log: true
       local_volumes_sftp_known_hosts:
         type: str
@@ -120,3 +123,17 @@ argument_specs:
         # +syntax: line
         # +marks: [not_installed]
         description: For a twin, the O(local_volumes_repository) of the other cluster.
+      local_volumes_twin_environment:
+        type: dict
+        # +derived: "{{ plainkube_twin_environment }}"
+        # +syntax: {"{}": environment_name, ".*": secret}
+        # +marks: [not_installed]
+        description: For a twin, environment variables for the server of that repository.
+        no_log: true
+      local_volumes_twin_sftp_key:
+        type: str
+        # +derived: "{{ twin_sftp_key | default('') }}"
+        # +syntax: free
+        # +marks: [not_installed]
+        description: For a twin, the private SSH key for that repository.
+        no_log: true

@@ -1,6 +1,6 @@
 ---
 __local_volumes_folder: /etc/plainkube/volume-backup
-__local_volumes_has_backups: "{{ plainkube_storage | bool and plainkube_backup_repository | length > 0 }}"
+__local_volumes_has_backups: "{{ plainkube_storage | bool and plainkube_backup_repository | length > 0 and local_volumes_repository | length > 0 }}"
 __local_volumes_sftp: "{{ local_volumes_repository is match('sftp:') }}"
 __local_volumes_restic:
   Debian: "{{ ['restic'] + (['openssh-client'] if __local_volumes_store.repository is match('sftp:') else []) }}"
