@@ -1,18 +1,14 @@
 ---
 # Creates the cluster, or applies changes of the inventory to it, and verifies it. The plays run in the order of their dependencies.
 # On a healthy cluster, a second run changes nothing. After an interrupted run, the next one continues.
-# Each phase has a tag. The components' records say what it does, and it skips the hosts that have no difference.
-# See docs/configuration.md.
+# Each phase has a tag. The components' records say what it does, and it skips hosts without a difference. See docs/configuration.md.
 # Changes: whatever differs from the inventory, on the hosts and in the API. It restarts the services concerned.
-
-- name: Note that a regular run begins
-  ansible.builtin.import_playbook: included/note_regular_run.yml
-  vars: {__cluster_run_has_ended: false}
 
 - name: Validate the inventory and variables
   ansible.builtin.import_playbook: included/validate_inventory.yml
   vars:
     cluster_shows_certificates: true
+    __cluster_is_site: true
     # Unlike the tag always, this lets a playbook that imports site.yml select only its own tasks.
     __cluster_tags: &any_phase "{{ lookup('plainkube.cluster._phase', 'tags') }}"
 
@@ -137,7 +133,7 @@
 # Last, so that a broken application or an unavailable chart does not prevent repairs of the cluster.
 - name: Apply the tenants and the applications
   # A dry run reports drift whichever hosts --limit leaves.
-  hosts: "{{ '_plainkube_and_edge' if ansible_check_mode else '_plainkube_first_control_plane' }}"
+  hosts: "{{ '_plainkube_and_edge' if ansible_check_mode else '_plainkube_first_control_plane:_plainkube_etcd' }}"
   <<: *play
   tasks:
     - name: Apply the tenants and the applications
@@ -149,7 +145,6 @@
       run_once: true
       when: ansible_check_mode and plainkube_fail_on_drift | default(false) | bool
       tags: [*any_phase]
-
-- name: Note that a regular run has succeeded
-  ansible.builtin.import_playbook: included/note_regular_run.yml
-  vars: {__cluster_run_has_ended: true}
+    - name: Note that a regular run has succeeded
+      ansible.builtin.import_tasks: included/tasks/note_regular_run.yml
+      vars: {__cluster_run_has_ended: true, __cluster_is_site: true}

@@ -66,6 +66,7 @@ LOOKUPS = {
     "edge_certificates": "plugin_utils._lookups.keys.edge_files",
     "has_restarted": "plugin_utils._run.found_work.has_restarted",
     "heartbeat_rules": "plugin_utils._lookups.monitoring.heartbeat",
+    "is_regular_run": "plugin_utils._lookups.first_play.is_regular_run",
     "keys": "plugin_utils._lookups.keys.trusted",
     "lasting_units": "module_utils._components.records.lasting_units",
     "metrics_endpoints": "plugin_utils._lookups.monitoring.endpoints",

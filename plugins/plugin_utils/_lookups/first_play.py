@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import os
 
 from ansible import context
 from ansible.errors import AnsibleError
@@ -45,6 +46,13 @@ def _group_names(scope: Scope, host: str) -> dict[str, str]:
     templar = scope.templar.copy_with_new_env(available_variables=known)
     named = group_variables({MONITORING: templar.template(known.get(MONITORING))})
     return {role: str(templar.template(known.get(name, role))) for role, name in named.items()}
+
+
+def is_regular_run(scope: Scope) -> bool:
+    """Return whether a scheduler has started the run, and it leaves nothing out."""
+    variables = scope.variables
+    is_scheduled = "awx_schedule_id" in variables or os.environ.get("PLAINKUBE_REGULAR_RUN") == "true"
+    return is_scheduled and not any(variables.get(f"ansible_{name}") for name in ("check_mode", "limit", "skip_tags"))
 
 
 def require_work(scope: Scope, *needed: str) -> list[str]:

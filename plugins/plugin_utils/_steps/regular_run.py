@@ -60,8 +60,6 @@ def plan(task: Task, *, cluster_name: str, calendar: str, wanted: bool) -> Resul
 
 def note(task: Task, *, has_ended: bool, cluster_name: str, certificate_days: str) -> Result:
     """Note that the run begins, or that it has succeeded on all hosts. This is no change, and never stops the run."""
-    if has_ended and len(task.variables["ansible_play_hosts"]) < len(task.variables["ansible_play_hosts_all"]):
-        return {"changed": False}
     try:
         folder, now = metrics_folder(Renderer(task.templar, task.variables)), int(time.time())
         if has_ended:
