@@ -113,6 +113,29 @@ def _of_etcd(given: Mapping[str, Any]) -> dict[str, Callable[[], Any]]:
     }
 
 
+def claims() -> list[dict[str, Any]]:
+    """Return the claims that have a local volume."""
+    from .._volumes.claims import volumes_among
+
+    found = (_from_api(f"/api/v1/{kind}")["items"] for kind in ("persistentvolumeclaims", "persistentvolumes"))
+    return [volume._asdict() for volume in volumes_among(*found)]
+
+
+def switching_claims() -> list[str]:
+    """Return the claims whose move or restore has not ended."""
+    from .._volumes.claims import JOURNAL, notes_of
+
+    policies = _from_api("/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies")["items"]
+    return sorted(json.loads(notes[JOURNAL])["claim"] for notes in map(notes_of, policies) if JOURNAL in notes)
+
+
+def volume_backups() -> dict[str, Any]:
+    """Return what this node knows about the backups of its claims."""
+    from .._volumes.node_backups import own_report
+
+    return own_report()
+
+
 def read(order: Mapping[str, Any]) -> dict[str, Any]:
     """Return the parts of the host's report. One that cannot be read is missing, and "unread" has the reason."""
     parts: dict[str, Callable[[], Any]] = {
@@ -122,6 +145,9 @@ def read(order: Mapping[str, Any]) -> dict[str, Any]:
         "certificates": partial(in_files, order["certificates"]),
         **({"nodes": nodes, "served_certificates": served_certificates} if order["control_plane"] else {}),
         **(_of_etcd(order["etcd"]) if order["etcd"] else {}),
+        **{
+            part.__name__: part for part in (claims, switching_claims, volume_backups) if part.__name__ in order["more"]
+        },
     }
     with ThreadPoolExecutor(len(parts)) as workers:
         started = {name: workers.submit(part) for name, part in parts.items()}

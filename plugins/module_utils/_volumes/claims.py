@@ -19,6 +19,10 @@ HOSTNAME = "kubernetes.io/hostname"
 SKIP = "backup.plainkube.io/skip"
 # On a volume: the nodes whose repositories may have older backups of its claim.
 FORMER_NODES = "plainkube.io/former-nodes"
+# The label of the policies that keep pods away during a move or restore, and their annotation with its journal.
+JOURNAL = "plainkube.io/volume-switch"
+# The report on a claim that its node has not seen yet.
+UNSEEN: Object = {"last_run": 0, "last_success": 0, "ok": False, "reason": "", "trial": ""}
 
 
 class Volume(NamedTuple):
@@ -115,7 +119,7 @@ def states(volumes: Iterable[Volume], reports: Mapping[str, Object], now: float,
     """
     found = []
     for volume in (volume for volume in volumes if not volume.skipped):
-        report = reports.get(volume.node, {}).get(volume.uid)
+        report = reports[volume.node].get(volume.uid, UNSEEN) if volume.node in reports else None
         age = max(0.0, now - report["last_success"]) if report and report["last_success"] else None
         fault = _fault(volume, report, now - volume.since if age is None else age, hours)
         found.append(State(volume.claim, volume.node, age, fault, report["reason"] if report else ""))

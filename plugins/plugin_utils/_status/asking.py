@@ -5,12 +5,14 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Collection, Iterator
 from functools import partial
 from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._contract.booleans import is_true
 from ...module_utils._lifecycle.rotation import generations_of
 from ...module_utils._status import reading
 from .._components import records
@@ -73,6 +75,7 @@ def _order(task: Task, renderer: Renderer, addresses: list[str]) -> dict[str, An
         "addresses": addresses,
         "certificates": sorted({path for record, known in owners for path in records.certificate_paths(record, known)}),
         "control_plane": "control_plane" in kinds,
+        "more": list(_volume_parts(renderer, kinds)),
         "etcd": "etcd" in kinds
         and {
             "members": checks["etcd-members"],
@@ -80,6 +83,19 @@ def _order(task: Task, renderer: Renderer, addresses: list[str]) -> dict[str, An
             "sealed": renderer.variable("cluster_sealed_state"),
         },
     }
+
+
+def _volume_parts(renderer: Renderer, kinds: Collection[str]) -> Iterator[str]:
+    if is_true(renderer.variable("plainkube_storage")) and "nodes" in kinds:
+        yield from ["switching_claims"] if "control_plane" in kinds else []
+        if volume_hours(renderer):
+            yield from ["volume_backups", *(["claims"] if "control_plane" in kinds else [])]
+
+
+def volume_hours(renderer: Renderer) -> int:
+    """Return how old the backup of a volume may be, 0 if volumes have no backups."""
+    has_backups = input_of("local_volumes", "__local_volumes_has_backups", renderer)
+    return int(input_of("local_volumes", "local_volumes_alert_hours", renderer)) if has_backups else 0
 
 
 def _rotation(sealed: str, task: Task, renderer: Renderer) -> Report:

@@ -13,6 +13,7 @@ from ...module_utils._base.plain_text import duration
 from ...module_utils._etcd_members.split import way_out
 from ...module_utils._host.certificates import moment
 from ...module_utils._lifecycle import releases
+from ...module_utils._volumes.claims import Volume, states
 from .._expiry import listing
 from .._text.host_groups import by_cause, host_list
 
@@ -27,7 +28,10 @@ OWN_SUBJECTS = frozendict({"etcd-backup": "backups", "changes-finished": "unfini
 
 @dataclass
 class Cluster:
-    """What is known. reports: of the hosts in the run. timer: the state of the regular run's unit on the controller."""
+    """What is known. reports: of the hosts in the run. timer: the state of the regular run's unit on the controller.
+
+    volume_hours: how old the backup of a volume may be, 0 if volumes have none.
+    """
 
     topology: Mapping[str, Any]
     reports: Mapping[str, Data]
@@ -36,6 +40,7 @@ class Cluster:
     ignored_places: Sequence[str] = ()
     timer: str = ""
     expects_regular_run: bool = True
+    volume_hours: int = 0
     problems: list[Data] = field(default_factory=list)
 
     def names(self, kind: str) -> list[str]:
@@ -177,7 +182,26 @@ def _backups(cluster: Cluster) -> Data:
     """
     ages = [age for age in cluster.told("backup_age").values() if age is not None]
     failing = sorted(host for host, checks in cluster.told("checks").items() if "etcd-backup" in checks["failed"])
-    return {"etcd": {"age": round(min(ages)) if ages else None, "failing": failing}}
+    etcd = {"age": round(min(ages)) if ages else None, "failing": failing}
+    return {"etcd": etcd, **({"volumes": _volume_backups(cluster)} if cluster.volume_hours else {})}
+
+
+def _volume_backups(cluster: Cluster) -> Data:
+    """The age is that of the claim that has waited longest."""
+    if (claims := _from_api(cluster, "claims")) is None:
+        return {"age": None, "failing": []}
+    reports, volumes = cluster.told("volume_backups"), [Volume(**claim) for claim in claims]
+    found = states(volumes, reports, cluster.now.timestamp(), cluster.volume_hours)
+    silent = set(cluster.names("nodes")) - reports.keys()
+    faulty = [one for one in found if one.fault and one.node not in silent]
+    failing = sorted({one.node for one in faulty} - {""})
+    if faulty:
+        more = f" (and {len(faulty) - 1} more claims)" if faulty[1:] else ""
+        cluster.add("backups", f"{faulty[0].claim}{more}: {faulty[0].fault}", f"{RUN}backup_volumes", failing)
+    ages = [one.age for one in found if one.age is not None]
+    if any(one.node in silent for one in found):
+        return {"age": None, "failing": failing}
+    return {"age": round(max(ages, default=0)), "failing": failing, "claims": len(found), "backed_up": len(ages)}
 
 
 def _certificates(cluster: Cluster) -> Data:
@@ -256,6 +280,9 @@ def _unfinished(cluster: Cluster) -> Data:
     for reason, hosts in _grouped({name: node["drained_for"] for name, node in (nodes or {}).items()}).items():
         advice = f"unless that run still goes on, {RUN}{PROCEDURES.get(reason, 'site')} again"
         cluster.add("unfinished", f"cordoned for {reason}", advice, hosts)
+    if claims := _from_api(cluster, "switching_claims"):
+        advice = f"unless that run still goes on, {RUN}move_volume or restore_volume again"
+        cluster.add("unfinished", f"the move or restore of {host_list(claims)} is not finished", advice)
     is_whole = len(cluster.told("checks")) == len(cluster.topology["kinds"])
     return {"complete": is_whole and nodes is not None and bool(cluster.told("rotation"))}
 

@@ -71,6 +71,8 @@ def _addresses(addresses: Sequence[State]) -> str:
 def _backups(backups: State) -> str:
     def of(kind: str, found: State) -> str:
         age = UNKNOWN if found["age"] is None else f"{duration(found['age'])} ago"
+        if "claims" in found:
+            age = f"{found['backed_up']} of {found['claims']}" + (f", the oldest {age}" if found["backed_up"] else "")
         return f"{kind} {age}" + (f", failing on {host_list(found['failing'])}" if found["failing"] else "")
 
     return "; ".join(of(kind, found) for kind, found in backups.items())

@@ -36,7 +36,8 @@ def show(task: Task, *, cluster_name: str, declined: list[str], json: PathName |
     reports = {host: _report(host) for host in task.variables["ansible_play_hosts_all"] if host in topology["kinds"]}
     days, ignored = asking.expiry_settings(renderer)
     now, unit = datetime.now(UTC), timer.state(f"{timer.name_of(cluster_name)}.service")
-    found = judging.state_of(judging.Cluster(topology, reports, now, days, ignored, unit, "scheduler" not in declined))
+    expects_runs, hours = "scheduler" not in declined, asking.volume_hours(renderer)
+    found = judging.state_of(judging.Cluster(topology, reports, now, days, ignored, unit, expects_runs, hours))
     has_run = found["regular_run"] and found["regular_run"]["state"] != "none"
     lacks = production.lacking(topology, task.variables["hostvars"], has_run, declined)
     state = {"cluster": cluster_name, **found, "production_lacks": lacks}

@@ -75,7 +75,8 @@ def _interrupted(found: dict[str, Any]) -> list[str]:
 def ages(task: Task, *, found: dict[str, Any], reports: Registered, hours: int) -> Result:
     """Return "claims": the fields of State for each claim that needs a backup. found: the result of find()."""
     volumes, results = _gathered(task, found, reports)
-    known = states(volumes, {host: one.get("report", {}) for host, one in results.items()}, time.time(), hours)
+    answers = {host: one["report"] for host, one in results.items() if "report" in one}
+    known = states(volumes, answers, time.time(), hours)
     return {"changed": False, "claims": [state._asdict() for state in known]}
 
 

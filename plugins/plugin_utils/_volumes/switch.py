@@ -18,14 +18,12 @@ from ...module_utils._base.errors import PlainkubeError
 from ...module_utils._base.waiting import attempts, wait_for
 from ...module_utils._kubernetes.api import RESOURCES, Api, Object
 from ...module_utils._lifecycle import drain, drain_io
-from ...module_utils._volumes.claims import CLASS, FORMER_NODES, HOSTNAME, former_nodes, notes_of
+from ...module_utils._volumes.claims import CLASS, FORMER_NODES, HOSTNAME, JOURNAL, former_nodes, notes_of
 from .placement import claims_of
 
 POLICIES, BINDINGS = RESOURCES["ValidatingAdmissionPolicy"], RESOURCES["ValidatingAdmissionPolicyBinding"]
 VOLUMES, CLAIMS = RESOURCES["PersistentVolume"], RESOURCES["PersistentVolumeClaim"]
 MANAGER = "plainkube-volumes"
-# The label of the policies, and their annotation with the journal.
-JOURNAL = "plainkube.io/volume-switch"
 # On a volume: the backup that it was filled with.
 RESTORED = "plainkube.io/restored-from"
 POLICY = "persistentVolumeReclaimPolicy"

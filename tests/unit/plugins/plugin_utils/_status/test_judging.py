@@ -9,6 +9,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.topology import topology
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import moment
+from ansible_collections.plainkube.cluster.plugins.module_utils._volumes.claims import Volume
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._status import judging, production, screen
 from replayed_hosts import healthy_report
 
@@ -233,3 +234,51 @@ def test_production_lacks_a_thing_until_it_is_there_or_declined(case, name):
 def test_a_receiver_without_monitoring_gets_no_alerts_and_an_unknown_scheduler_is_not_missed(case):
     given = {**SUPPLIED["alerts"], "plainkube_firewall": "false"}
     assert production.lacking(case.topology, dict.fromkeys("abc", given), None, []) == ["backup_server", "alerts"]
+
+
+def with_claims(case, **backups):
+    """Give a claim to each node. backups: the report of the node, or None if it has not seen the claim."""
+    claims = [
+        Volume(f"shop/{node}", node, "pv", node, "/data", SECONDS - 60, [], "", False, "1Gi", []) for node in backups
+    ]
+    for host, report in case.reports.items():
+        report |= {"claims": [claim._asdict() for claim in claims]} if host in "abc" else {}
+        report["volume_backups"] = {host: backups[host]} if backups.get(host) else {}
+
+
+def backup(minutes, reason=""):
+    return {
+        "last_run": SECONDS,
+        "last_success": SECONDS - minutes * 60,
+        "ok": not reason,
+        "reason": reason,
+        "trial": "",
+    }
+
+
+@pytest.mark.parametrize(
+    ("second", "row", "problem"),
+    [
+        (backup(50), "volumes 2 of 2, the oldest 50 min ago", ""),
+        (None, "volumes 1 of 2, the oldest 5 min ago", ""),
+        (backup(50, "disk full"), "failing on b", "shop/b: its last backup has failed: disk full"),
+        (backup(240), "failing on b", "shop/b: its last backup is 4 h old"),
+    ],
+)
+def test_the_backups_of_volumes_start_from_the_claims(case, second, row, problem):
+    with_claims(case, a=backup(5), b=second)
+    assert [one["problem"] for one in case.judge(volume_hours=3)["problems"]] == [problem] * bool(problem)
+    assert row in case.text
+
+
+def test_the_volumes_of_a_silent_node_are_unknown(case):
+    with_claims(case, a=backup(5), b=backup(5))
+    case.silence("b")
+    assert case.subjects(volume_hours=3) == ["hosts"]
+    assert "volumes unknown" in case.text
+
+
+def test_a_killed_move_is_unfinished(case):
+    case.reports["a"]["switching_claims"] = ["shop/data"]
+    assert case.subjects() == ["unfinished"]
+    assert "the move or restore of shop/data is not finished" in case.text
