@@ -99,4 +99,5 @@ certificate-metrics:
     folders:
       - /usr/local/lib/plainkube/ansible_collections
       - /var/lib/prometheus/node-exporter/plainkube-certificates.prom
+      - /var/lib/prometheus/node-exporter/plainkube-ingress-certificates.prom
       - /var/lib/prometheus/node-exporter/plainkube-regular-run.prom

@@ -26,6 +26,20 @@ groups:
             The name consists of the namespace, the Service and its port. The ingress pods log each request with its status. For
             502, 503 and 504, see "Troubleshooting" in docs/ingress.md. Others come from the application: read its log.
 
+      # An ACME client renews when a third is left. The host that has asked last knows the newest certificate.
+      - alert: IngressCertificateExpiresSoon
+        expr: >-
+          max by (cluster, secret) (plainkube_ingress_certificate_not_after_timestamp_seconds) - time()
+          < clamp_max(max by (cluster, secret) (plainkube_ingress_certificate_not_after_timestamp_seconds
+          - plainkube_ingress_certificate_not_before_timestamp_seconds) / 6, 14 * 86400)
+        labels: {severity: warning}
+        annotations:
+          summary: The certificate in the Secret {{ $labels.secret }} expires within two weeks, or has expired.
+          description: Once it has expired, browsers refuse the site. A short-lived one only alerts in the last sixth of its lifetime.
+          action: >-
+            Get a new one from its issuer. If cert-manager should have done that, `kubectl describe certificate,order,challenge` in that
+            namespace says why it has not. The metric follows within an hour.
+
       - alert: EdgeServiceDown
         expr: max by (cluster, node, proxy) (haproxy_backend_active_servers{job="edge"}) == 0
         for: 2m

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Writes when the certificates of a host expire, for node_exporter's textfile collector.
+"""Writes when the certificates of a host and of the ingress expire, for node_exporter's textfile collector.
 
 The role host installs this file, and a timer runs it.
 """
@@ -16,36 +16,52 @@ from pathlib import Path
 from .._base import commands
 from .._base.atomic_files import write_atomically
 from .._base.errors import PlainkubeError
+from .._kubernetes import tls_secrets
+from .._kubernetes.own_server import from_api
 
-FILE = "plainkube-certificates.prom"
-# What openssl calls each end of a certificate's lifetime -> the metric, and its description.
+FILE, SERVED_FILE = "plainkube-certificates.prom", "plainkube-ingress-certificates.prom"
+# Among the paths: also read those that the ingress serves, from this host's API server.
+SERVED = "ingress"
+# What openssl calls each end of a certificate's lifetime -> the end of the metric's name, and its description.
 METRICS = {
-    "notBefore": ("plainkube_certificate_not_before_timestamp_seconds", "When a certificate became valid."),
-    "notAfter": ("plainkube_certificate_not_after_timestamp_seconds", "When a certificate expires."),
+    "notBefore": ("certificate_not_before_timestamp_seconds", "When a certificate became valid."),
+    "notAfter": ("certificate_not_after_timestamp_seconds", "When a certificate expires."),
 }
 
 
-def lifetime(path: str) -> dict[str, int]:
-    """Return the ends of the lifetime of the first certificate in a file. Raises ValueError if there is none."""
-    command = ["openssl", "x509", "-in", path, "-noout", "-startdate", "-enddate"]
-    try:
-        printed = commands.output(command, PlainkubeError, 60)
-    except PlainkubeError as error:
-        raise ValueError(f"{path}: openssl cannot read a certificate: {error}") from None
+def lifetime(content: bytes) -> dict[str, int]:
+    """Return the ends of the lifetime of the first certificate. Raises PlainkubeError if there is none."""
+    command = ["openssl", "x509", "-noout", "-startdate", "-enddate"]
+    printed = commands.output(command, PlainkubeError, 60, content.decode("ascii", "ignore"))
     lines = (line.partition("=") for line in printed.splitlines())
     return {name: ssl.cert_time_to_seconds(time) for name, _equals, time in lines}
 
 
-def metrics_text(cluster: str, found: Mapping[str, Mapping[str, int]]) -> str:
-    """Return the lifetimes of certificates, by path, as metrics."""
+def _write(file: Path, prefix: str, cluster: str, label: str, found: Mapping[str, Mapping[str, int]]) -> None:
     lines = []
     for name, (metric, description) in METRICS.items():
-        lines += [f"# HELP {metric} {description}", f"# TYPE {metric} gauge"]
-        lines += [
-            f"{metric}{{cluster={json.dumps(cluster)},path={json.dumps(path, ensure_ascii=False)}}} {ends[name]}"
-            for path, ends in found.items()
-        ]
-    return "\n".join(lines) + "\n"
+        lines += [f"# HELP {prefix}{metric} {description}", f"# TYPE {prefix}{metric} gauge"]
+        for place, ends in found.items():
+            labels = f"cluster={json.dumps(cluster)},{label}={json.dumps(place, ensure_ascii=False)}"
+            lines.append(f"{prefix}{metric}{{{labels}}} {ends[name]}")
+    write_atomically(str(file), "".join(f"{line}\n" for line in lines).encode(), 0o644)
+
+
+def write_served(cluster: str, directory: str) -> None:
+    """Write the metrics of the ingress. Without an answer of the API, the last ones stay."""
+    try:
+        contents = tls_secrets.served(from_api)
+    except (OSError, ValueError, PlainkubeError) as error:
+        print(f"The certificates of the ingress are unknown: {error}")
+        return
+    found = {}
+    for name, content in contents.items():
+        try:
+            found[name] = lifetime(content)
+        except (PlainkubeError, ValueError):
+            # What a tenant has stored must not fail a unit of the host.
+            print(f"The Secret {name} has no certificate.")
+    _write(Path(directory, SERVED_FILE), "plainkube_ingress_", cluster, "secret", found)
 
 
 def main(arguments: Iterable[str] = (), root: str = "/") -> str | None:
@@ -54,11 +70,14 @@ def main(arguments: Iterable[str] = (), root: str = "/") -> str | None:
     arguments: the cluster's name, the directory, and the paths or patterns of certificates that the host may have.
     """
     cluster, directory, *patterns = arguments or sys.argv[1:]
+    if SERVED in patterns:
+        patterns.remove(SERVED)
+        write_served(cluster, directory)
     found, faults = {}, []
-    for path in sorted(str(path) for pattern in patterns for path in Path(root).glob(pattern.lstrip("/"))):
+    for path in sorted(path for pattern in patterns for path in Path(root).glob(pattern.lstrip("/"))):
         try:
-            found[path] = lifetime(path)
-        except ValueError as error:
-            faults.append(str(error))
-    write_atomically(str(Path(directory, FILE)), metrics_text(cluster, found).encode(), 0o644)
+            found[str(path)] = lifetime(path.read_bytes())
+        except (OSError, PlainkubeError) as error:
+            faults.append(f"{path}: openssl cannot read a certificate: {error}")
+    _write(Path(directory, FILE), "plainkube_", cluster, "path", found)
     return "\n".join(faults) or None

@@ -31,6 +31,7 @@ from .._host import facts as host_facts
 from .._host.installed_versions import api_server_argument, version_behind, versions
 from .._host.listening import listeners
 from .._host.operating_system import control_groups, kernel_module_states, system_facts
+from .._kubernetes.own_server import ask_api
 from .._packages import package_database
 from .._packages.availability import not_offered
 from .._packages.minimum_versions import too_old
@@ -222,7 +223,7 @@ def present_network(foreign: list[str]) -> dict[str, str]:
 def components_in_api(paths: dict[str, str]) -> dict[str, dict[str, Any]]:
     """Return the components whose object this host's API server has. Without an answer, nothing is removed."""
     try:
-        return {name: {"files": [], "runs": True} for name, path in paths.items() if record_io.ask_api(path)[0] == 200}
+        return {name: {"files": [], "runs": True} for name, path in paths.items() if ask_api(path)[0] == 200}
     except (OSError, ValueError):
         return {}
 

@@ -7,7 +7,6 @@ from __future__ import annotations
 import contextlib
 import hashlib
 import json
-import re
 import shutil
 import time
 from collections.abc import Mapping, Sequence
@@ -16,10 +15,10 @@ from typing import Any
 
 from .._base.atomic_files import TEMPORARY_SUFFIX, hash_file, write_atomically
 from .._base.errors import PlainkubeError
-from .._base.http_client import Tls, ask
 from .._base.text_files import text_of
 from .._etcd_members import member_condition
 from .._host import identity
+from .._kubernetes.own_server import ask_api
 from . import regular_run
 from .options import SETTINGS, TRACES
 
@@ -27,16 +26,6 @@ RECORD = "/var/lib/plainkube/cluster.json"
 # Not below /var/lib/plainkube, which a former monitoring host loses.
 KEPT_SETTINGS = "/var/lib/plainkube-kept"
 ROLE_LABELS = {"control_plane": "control-plane", "workers": "worker", "ingress": "ingress"}
-
-
-def ask_api(path: str, directory: str = "/etc/kubernetes") -> tuple[int, str]:
-    """Return the status and the body with which this host's API server answers. Raises OSError."""
-    server = re.search(r"server: (https://\S+)", text_of(f"{directory}/admin.conf"))
-    if not server:
-        raise FileNotFoundError(f"{directory}/admin.conf")
-    tls = Tls(f"{directory}/pki/ca.crt", f"{directory}/pki/admin.crt", f"{directory}/pki/admin.key")
-    # Any recent answer will do, so the server need not ask etcd.
-    return ask(f"{server[1]}{path}?resourceVersion=0", 5, tls)
 
 
 def nodes(directory: str = "/etc/kubernetes") -> dict[str, dict[str, Any]]:

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import base64
 import json
 import time
 from collections.abc import Mapping, Sequence
@@ -12,20 +11,16 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
 from typing import Any, Callable
-from urllib.parse import quote
 
-from .._base.errors import PlainkubeError, shortened
 from .._base.text_files import text_of
 from .._checks.checks import unready_nodes, wait_for
 from .._checks.results import reason_of
 from .._host import installed_versions, netlink, sealed_copies
 from .._host.certificate_survey import in_files, in_text
-from .._kubernetes.tls_secrets import USERS, secrets_of
+from .._kubernetes.own_server import from_api
+from .._kubernetes.tls_secrets import served
 from .._lifecycle import drain
 from .._record import regular_run
-from .._record.record_io import ask_api
-
-SECRETS_AT_ONCE = 8
 
 
 def checks(definitions: dict[str, Any]) -> dict[str, Any]:
@@ -46,17 +41,9 @@ def held(addresses: Sequence[str]) -> list[str]:
     return sorted({found["address"].partition("/")[0] for found in netlink.interfaces()}.intersection(addresses))
 
 
-def _from_api(path: str) -> dict[str, Any]:
-    """Return an answer of this host's API server, empty if there is no such thing."""
-    status, body = ask_api(path)
-    if status not in (200, 404):
-        raise PlainkubeError(f"the API server answers {status}: {shortened(body)}")
-    return dict(json.loads(body)) if status == 200 else {}
-
-
 def nodes() -> dict[str, Any]:
     """Return for each Node why it is not ready, and why a run has cordoned it."""
-    items = _from_api("/api/v1/nodes")["items"]
+    items = from_api("/api/v1/nodes")["items"]
     faults = unready_nodes(items, [item["metadata"]["name"] for item in items])
     return {
         (name := item["metadata"]["name"]): {
@@ -69,17 +56,8 @@ def nodes() -> dict[str, Any]:
 
 
 def served_certificates() -> dict[str, Any]:
-    """Return the certificates of Ingresses and Gateways by place. Their keys stay on this host."""
-
-    def of_secret(secret: tuple[str, str]) -> bytes:
-        found = _from_api("/api/v1/namespaces/{}/secrets/{}".format(*(quote(part, safe="") for part in secret)))
-        return base64.b64decode((found.get("data") or {}).get("tls.crt", ""))
-
-    users = [(kind, thing) for kind, path in USERS.items() for thing in _from_api(path).get("items") or ()]
-    secrets = sorted({secret for kind, thing in users for secret in secrets_of(kind, thing)})
-    with ThreadPoolExecutor(SECRETS_AT_ONCE) as workers:
-        found = zip(secrets, workers.map(of_secret, secrets))
-        return {"Secret " + "/".join(secret): in_text(content) for secret, content in found if content}
+    """Return the certificates that the ingress serves, by place."""
+    return {f"Secret {name}": in_text(content) for name, content in served(from_api).items()}
 
 
 def _of_etcd(given: Mapping[str, Any]) -> dict[str, Callable[[], Any]]:
@@ -117,7 +95,7 @@ def claims() -> list[dict[str, Any]]:
     """Return the claims that have a local volume."""
     from .._volumes.claims import volumes_among
 
-    found = (_from_api(f"/api/v1/{kind}")["items"] for kind in ("persistentvolumeclaims", "persistentvolumes"))
+    found = (from_api(f"/api/v1/{kind}")["items"] for kind in ("persistentvolumeclaims", "persistentvolumes"))
     return [volume._asdict() for volume in volumes_among(*found)]
 
 
@@ -125,7 +103,7 @@ def switching_claims() -> list[str]:
     """Return the claims whose move or restore has not ended."""
     from .._volumes.claims import JOURNAL, notes_of
 
-    policies = _from_api("/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies")["items"]
+    policies = from_api("/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies")["items"]
     return sorted(json.loads(notes[JOURNAL])["claim"] for notes in map(notes_of, policies) if JOURNAL in notes)
 
 

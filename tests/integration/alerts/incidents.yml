@@ -341,6 +341,20 @@ no ingress pod is Ready:
     ServiceWithoutEndpoints{namespace="plainkube-ingress", service="public"}: 3
   pages: [IngressDown, EdgeServiceDown, UrlDown]
 
+nobody renews the certificate of a shop:
+  series:
+    plainkube_ingress_certificate_not_before_timestamp_seconds{node="a", secret="shop/old"}: -7000000
+    plainkube_ingress_certificate_not_after_timestamp_seconds{node="a", secret="shop/old"}: 700000
+    # One host has not seen the renewal yet.
+    plainkube_ingress_certificate_not_before_timestamp_seconds{node="a", secret="shop/renewed"}: -7000000
+    plainkube_ingress_certificate_not_after_timestamp_seconds{node="a", secret="shop/renewed"}: 700000
+    plainkube_ingress_certificate_not_before_timestamp_seconds{node="b", secret="shop/renewed"}: 0
+    plainkube_ingress_certificate_not_after_timestamp_seconds{node="b", secret="shop/renewed"}: 7700000
+    plainkube_ingress_certificate_not_before_timestamp_seconds{node="a", secret="shop/of-six-days"}: -300000
+    plainkube_ingress_certificate_not_after_timestamp_seconds{node="a", secret="shop/of-six-days"}: 200000
+  fires:
+    IngressCertificateExpiresSoon{secret="shop/old"}: 0
+
 a registry does not answer:
   series:
     probe_success{job="registry"}: 0

@@ -5,10 +5,12 @@
 from __future__ import annotations
 
 import re
+from base64 import b64encode
 from datetime import datetime, timedelta, timezone
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificate_metrics import FILE, main
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import certificate_metrics
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificate_metrics import FILE, SERVED_FILE, main
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 
 NOW = datetime(2026, 12, 1, tzinfo=timezone.utc)
@@ -38,3 +40,28 @@ def test_each_certificate_has_the_ends_of_its_lifetime(tmp_path: Path) -> None:
     damaged.write_text("nonsense")
     assert f"{damaged}: openssl cannot read a certificate" in (main(arguments, str(root)) or "")
     assert (metrics / FILE).read_text() == text
+
+
+def test_those_of_the_ingress_stay_while_the_api_is_down(tmp_path, monkeypatch):
+    pem = x509.certificate_pem([x509.make_authority("a", "a", timedelta(days=30), 0, None, NOW).certificate]).encode()
+
+    def secret(namespace, name, content):
+        data = {"tls.crt": b64encode(content).decode()}
+        return {"metadata": {"namespace": namespace, "name": name}, "type": "kubernetes.io/tls", "data": data}
+
+    tls = [{"secretName": name} for name in ("good", "nonsense", "missing")]
+    answers = {
+        "/apis/networking.k8s.io/v1/ingresses": {"items": [{"metadata": {"namespace": "shop"}, "spec": {"tls": tls}}]},
+        "/api/v1/namespaces/shop/secrets/good": secret("shop", "good", pem),
+        "/api/v1/namespaces/shop/secrets/nonsense": secret("shop", "nonsense", b"\xff"),
+        "/api/v1/namespaces/plainkube-ingress/secrets": {"items": [secret("plainkube-ingress", "default", pem)]},
+    }
+
+    def refuse(_path):
+        raise ConnectionRefusedError
+
+    for get in (lambda path: answers.get(path, {}), refuse):
+        monkeypatch.setattr(certificate_metrics, "from_api", get)
+        assert main(["east", str(tmp_path), "ingress"], str(tmp_path)) is None
+        found = re.findall(r'ingress_certificate_not_after.*secret="(.*)"', (tmp_path / SERVED_FILE).read_text())
+        assert found == ["shop/good", "plainkube-ingress/default"]
