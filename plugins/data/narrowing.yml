@@ -70,6 +70,7 @@ harmful:
   rotate_keys: {reads: [rotate_keys_*], hosts: []}
   run_drill: {reads: [drill_*], hosts: [drill_target]}
   schedule_regular_run: {reads: [regular_run_*], hosts: []}
+  shut_down_cluster: {reads: [shut_down_*], hosts: [], instead: "To reboot single hosts, run plainkube.cluster.maintain_hosts."}
   site: {reads: [quota_*], hosts: [--limit]}
   upgrade_cluster: {reads: [upgrade_*], hosts: [--limit]}
 

@@ -365,6 +365,8 @@ elsewhere:
     - ansible-playbook -i <inventory> playbooks/harden_hosts.yml
   tests/faults/test_machine_2_maintenance.py::test_a_machine_is_updated_and_rebooted_in_one_drain:
     - ansible-playbook -i <inventory> playbooks/maintain_hosts.yml
+  tests/faults/test_year.py::test_everything_is_back_after_a_shutdown_and_a_start_in_the_worst_order:
+    - ansible-playbook -i <inventory> playbooks/shut_down_cluster.yml -e confirm=<cluster name>
   tests/faults/test_drills.py::test_a_dry_run_and_a_missing_confirmation_change_nothing:
     - ansible-playbook -i <inventory> playbooks/run_drill.yml -e drill_name=etcd-leader-killed --check
   tests/faults/test_drills.py::test_the_hypothesis_of_a_shipped_drill_holds:

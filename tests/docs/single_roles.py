@@ -21,6 +21,10 @@ ELSEWHERE = {
         "needs systemd on the controller",
         "tests/faults/test_status.py::test_the_timer_renews_a_certificate",
     ),
+    "shut_down": (
+        "powers the hosts off",
+        "tests/faults/test_year.py::test_everything_is_back_after_a_shutdown_and_a_start_in_the_worst_order",
+    ),
     "drill": (
         "injects a fault for a minute",
         "tests/faults/test_drills.py::test_the_hypothesis_of_a_shipped_drill_holds",

@@ -69,6 +69,7 @@ PLAYBOOKS = {
     "rotate_keys": Use("--check", "Stage drop"),
     "run_drill": Use("--check -e drill_name=dns-down", "cut alpha, beta off from cluster DNS"),
     "schedule_regular_run": Use("--check -e regular_run_timer=false", "Nothing would change"),
+    "shut_down_cluster": Use("--check", "Power off"),
     # This cluster is no twin, has no volume and one etcd member, and has no v2 API without TLS.
     "activate_twin": Use(CONFIRMED, "has 1 obstacle", refuses=True),
     "refresh_twin": Use("--check", "is no twin", refuses=True),

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Collection, Mapping, Sequence
 from functools import partial
 from typing import Any
@@ -13,6 +12,7 @@ from .._base import commands
 from .._base.errors import PlainkubeError
 from .._base.waiting import wait_for
 from .._checks.checks import attempt, in_parallel
+from .host_shutdown import running_containers, stop_container
 
 UNIT, KUBELET = "plainkube-kubelet-hold.service", "kubelet.service"
 # After this time the kubelet starts by itself, in case the run has failed or was killed.
@@ -50,9 +50,9 @@ def resume(restored: Collection[str], requests: Sequence[Mapping[str, Any]], add
     """Stop the pods whose UIDs are not restored, and start the kubelet. Return why the requests still fail then."""
     try:
         # A kubelet that starts would kill them within seconds, before their clients have moved to another host.
-        running = json.loads(_run("crictl", "ps", "--output=json"))["containers"]
-        gone = [one for one in running if one["labels"].get("io.kubernetes.pod.uid") not in (None, *restored)]
-        in_parallel([partial(_stop, container) for container in gone])
+        uids = (None, *restored)
+        gone = [one for one in running_containers() if one["labels"].get("io.kubernetes.pod.uid") not in uids]
+        in_parallel([partial(stop_container, container, GRACE_SECONDS) for container in gone])
     finally:
         _run("systemctl", "start", KUBELET)
 
@@ -61,11 +61,3 @@ def resume(restored: Collection[str], requests: Sequence[Mapping[str, Any]], add
         return "" if result.ok else result.seen
 
     return wait_for(failure, START_SECONDS, 1) if gone else ""
-
-
-def _stop(container: Mapping[str, Any]) -> None:
-    """Stop a container as the kubelet does, which also cleans up after any failure here."""
-    hook = json.loads(container["annotations"].get("io.kubernetes.container.preStopHandler", "{}"))
-    if "exec" in hook:
-        commands.printed_by(["crictl", "exec", "--sync", container["id"], *hook["exec"]["command"]], GRACE_SECONDS)
-    commands.printed_by(["crictl", "stop", f"--timeout={GRACE_SECONDS}", container["id"]])

@@ -375,6 +375,14 @@ controller_templates:
     survey_enabled: true
     survey_spec: "{{ lookup('plainkube.cluster.survey', 'explain_service', 'explain_only_host', required=['explain_service']) }}"
   - <<: *common
+    name: "{{ awx_setup_name }}: shut down"
+    description: Back the cluster up, stop its pods, and power its hosts off
+    playbook: "{{ awx_setup_playbooks }}/shut_down_cluster.yml"
+    ask_job_type_on_launch: true
+    ask_limit_on_launch: true
+    survey_enabled: true
+    survey_spec: "{{ lookup('plainkube.cluster.survey', 'shut_down_confirm', 'shut_down_backup') }}"
+  - <<: *common
     name: "{{ awx_setup_name }}: reset"
     description: Remove the cluster from its hosts
     playbook: "{{ awx_setup_playbooks }}/reset.yml"
