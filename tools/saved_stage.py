@@ -7,7 +7,7 @@ from __future__ import annotations
 import sys
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "tests/lab"))
+sys.path.append(str(Path(__file__).resolve().parents[1] / "extensions/lab"))
 from plainkube_lab import cli, saved
 
 INVENTORY = Path(__file__).resolve().parents[1] / "tests/faults/inventories/faults-life"

@@ -1,5 +1,5 @@
 ---
-# Three hosts with all roles: etcd members, control plane and workers. tests/lab/lab.py creates them as containers on this machine.
+# Three hosts with all roles: etcd members, control plane and workers. extensions/lab/lab.py creates them as containers on this machine.
 all:
   vars:
     lab_name: lab

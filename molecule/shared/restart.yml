@@ -8,7 +8,7 @@
       ansible.builtin.command:
         argv:
           - "{{ ansible_playbook_python }}"
-          - "{{ playbook_dir }}/../../tests/lab/lab.py"
+          - "{{ playbook_dir }}/../../extensions/lab/lab.py"
           - restart
           - --inventory={{ lookup('env', 'MOLECULE_SCENARIO_DIRECTORY') }}/inventory
       changed_when: true

@@ -31,7 +31,7 @@ import yaml
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 BIN = Path(sys.executable).parent
-LAB = CHECKOUT / "tests" / "lab" / "lab.py"
+LAB = CHECKOUT / "extensions" / "lab" / "lab.py"
 SHARED_ADDRESSES = {
     "plainkube_api_address": "10.89.90.200",
     "plainkube_ingress_address": "10.89.90.201",

@@ -20,7 +20,7 @@ from pathlib import Path
 from typing import Any
 
 HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE.parents[1] / path) for path in ("collections", "tools", "tests/lab")]
+sys.path[:0] = [str(HERE.parents[1] / path) for path in ("collections", "tools", "extensions/lab")]
 
 from compare import ratios  # noqa: E402
 from plainkube_lab.access import lab_folder  # noqa: E402

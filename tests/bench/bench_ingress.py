@@ -24,7 +24,7 @@ from typing import Any
 CHECKOUT = Path(__file__).resolve().parents[2]
 SLOW_SECONDS = 90
 SAMPLES = 12
-sys.path[:0] = [str(CHECKOUT / path) for path in ("collections", "tests/bench", "tests/lab", "tools")]
+sys.path[:0] = [str(CHECKOUT / path) for path in ("collections", "tests/bench", "extensions/lab", "tools")]
 
 import nginx_image  # noqa: E402
 import playbook_output  # noqa: E402

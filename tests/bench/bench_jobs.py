@@ -29,7 +29,9 @@ import compare
 import yaml
 from bench import BIN, CHECKOUT, SHARED_ADDRESSES, fresh_lab, inventory, play
 
-sys.path[:0] = [str(CHECKOUT / path) for path in ("collections", "tools", "tests/lab", "tests/faults", "tests/load")]
+sys.path[:0] = [
+    str(CHECKOUT / path) for path in ("collections", "tools", "extensions/lab", "tests/faults", "tests/load")
+]
 
 import kubeadm_cluster as kubeadm  # noqa: E402
 from faults_lab import Lab, fetch_kubernetes  # noqa: E402

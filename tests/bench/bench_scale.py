@@ -23,7 +23,7 @@ from pathlib import Path
 from typing import Any
 
 CHECKOUT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(CHECKOUT / path) for path in ("collections", "tests/bench", "tests/lab")]
+sys.path[:0] = [str(CHECKOUT / path) for path in ("collections", "tests/bench", "extensions/lab")]
 
 import hollow_nodes  # noqa: E402
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.metrics import Histogram, read_metrics  # noqa: E402

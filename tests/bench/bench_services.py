@@ -22,7 +22,7 @@ from pathlib import Path
 from typing import Any
 
 CHECKOUT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(CHECKOUT / path) for path in ("collections", "tests/bench", "tests/lab")]
+sys.path[:0] = [str(CHECKOUT / path) for path in ("collections", "tests/bench", "extensions/lab")]
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain import proxy_rules  # noqa: E402
 from bench import measured_in_a_lab  # noqa: E402

@@ -85,7 +85,7 @@ last:
     before: "mkdir blog; cd blog; echo 'configMapGenerator: [{name: page}]' > kustomization.yaml"
   - {command: pytest tests/faults/test_machine_3_hardening.py, add: --collect-only --quiet}
   - {command: pytest tests/faults/test_running_cluster.py, add: --collect-only --quiet}
-  - {shell: tests/lab/lab.py create --inventory tests/faults/inventories/faults-single}
+  - {shell: extensions/lab/lab.py create --inventory tests/faults/inventories/faults-single}
   - {command: make destroy, add: INVENTORY=tests/faults/inventories/faults-single}
 
   # The state directory, and what protects it

@@ -32,17 +32,25 @@ def first_that(lab, host, test, candidates):
     return lab.ssh(host, f"for one in {words}; do {test} $one && echo $one; done; true").split()[:1]
 
 
+def edit_files(lab, host_of_kind):
+    """Edit one file of each record that its host has, and return these changes."""
+    caused = []
+    for name, record in records().items():
+        files = [item.get("path") or path_of_template(item["template"]) for item in listed(record, "files")]
+        host = host_of_kind.get(record["hosts"])
+        for path in first_that(lab, host, "test -f", FILES.get(name, files)) if host else ():
+            lab.ssh(host, f"echo >>{path}")
+            caused.append(Drift(name, host, path))
+    return caused
+
+
 def cause_drift(lab, host_of_kind):
     """Change what there is of each record on one of its hosts, and return all changes. A kind may have None."""
     due = Past(lab_folder(lab.description.name) / "state", left=timedelta(days=1))
-    caused, running = [], []
+    caused, running = edit_files(lab, host_of_kind), []
     for name, record in records().items():
         if not (host := host_of_kind[record["hosts"]]):
             continue
-        files = [item.get("path") or path_of_template(item["template"]) for item in listed(record, "files")]
-        for path in first_that(lab, host, "test -f", FILES.get(name, files)):
-            lab.ssh(host, f"echo >>{path}")
-            caused.append(Drift(name, host, path))
         certificates = {item["certificate"]: item["name"] for item in listed(record, "certificates")}
         for path in first_that(lab, host, "test -f", certificates):
             lab.send(host, due.text(lab.ssh(host, f"cat {path}")).encode(), path)

@@ -140,11 +140,18 @@ class Lab:
         )[-1]
 
     def lab(self, verb: str, *words: str) -> None:
-        """Run tests/lab/lab.py."""
+        """Run extensions/lab/lab.py."""
         if verb == "create":
             # A creation that fails may have started some hosts.
             CREATED[self.description.name] = self
-        command = [sys.executable, str(CHECKOUT / "tests/lab/lab.py"), verb, "--inventory", str(self.inventory), *words]
+        command = [
+            sys.executable,
+            str(CHECKOUT / "extensions/lab/lab.py"),
+            verb,
+            "--inventory",
+            str(self.inventory),
+            *words,
+        ]
         done = subprocess.run(command, capture_output=True, text=True, timeout=RUN_AT_MOST, check=False)
         assert done.returncode == 0, done.stdout + done.stderr
         if verb == "destroy":

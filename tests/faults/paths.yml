@@ -2,7 +2,7 @@
 # What each file of fault tests proves. Its pass counts until the file itself or one of these paths changes.
 # An entry is a group, a file or a directory, and * also matches slashes. A file that is not listed names the product.
 groups:
-  product: [playbooks, plugins, roles, meta, site.yml, ansible.cfg, requirements.txt, constraints.txt, .python-version]
+  product: [extensions, playbooks, plugins, roles, meta, site.yml, ansible.cfg, requirements.txt, constraints.txt, .python-version]
   addresses: [roles/shared_addresses, roles/load_balancer, plugins/*addresses*]
   backups: [roles/etcd_backup, roles/etcd_restore, playbooks/backup*, playbooks/restore*]
   checks: [roles/verify, playbooks/verify*, plugins/*/_checks, plugins/*/health.py, plugins/*/_verify_*]
@@ -97,4 +97,8 @@ files:
   test_volumes.py:
     [backups, procedures, roles/local_volumes, roles/local_storage, roles/twin, playbooks/*volume*, plugins/*volume*, plugins/*twin*,
      tests/faults/database.py, tests/faults/manifests]
+  test_trial.py: [extensions, docs/molecule.md]
+  test_year.py:
+    [playbooks/site.yml, roles/cluster, roles/shut_down, plugins/*shutdown*, roles/ingress_traefik, plugins/module_utils/_ingress,
+     plugins/*/certificate_metrics.py, docs/recipes.md, tests/faults/acme.py]
   test_worst_days.py: [transaction, etcd, keys]

@@ -97,6 +97,15 @@ class Project:
         assert done.returncode == 0, done.stdout
         return done.stdout
 
+    def install(self, clone: Path) -> None:
+        """Install the tarball of the last commit, as docs/install.md says."""
+        self.done("git", "clone", "--quiet", str(CHECKOUT), str(clone))
+        (clone / ".venv").symlink_to(Path(sys.prefix))
+        # Skip the dev target: the virtual environment already has its packages.
+        self.done("make", "--old-file=dev", "collection", folder=clone)
+        self.done(program("ansible-galaxy"), "collection", "install", str(*clone.glob("plainkube-cluster-*.tar.gz")))
+        shutil.rmtree(clone)
+
     def run(self, playbook: str, *words: str, **extra: Any) -> Run:
         """Run a playbook of this folder, or of the collection, on the lab's hosts."""
         command = [program("ansible-playbook"), "-i", "inventory", playbook, *words, "-e", json.dumps(extra)]
@@ -120,14 +129,7 @@ def project(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Project]:
     lab = Lab(FOLDER / "inventories" / INVENTORY)
     lab.renew()
     found = Project(tmp_path_factory.mktemp("project"), lab)
-    clone = tmp_path_factory.mktemp("clone") / "plainkube.cluster"
-    found.done("git", "clone", "--quiet", str(CHECKOUT), str(clone))
-    (clone / ".venv").symlink_to(Path(sys.prefix))
-    # Skip the dev target: the virtual environment already has its packages.
-    found.done("make", "--old-file=dev", "collection", folder=clone)
-    (tarball,) = clone.glob("plainkube-cluster-*.tar.gz")
-    found.done(program("ansible-galaxy"), "collection", "install", str(tarball))
-    shutil.rmtree(clone)
+    found.install(tmp_path_factory.mktemp("clone") / "plainkube.cluster")
     yield found
     lab.lab("destroy")
 

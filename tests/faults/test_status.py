@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import json
 import os
-import shutil
 import signal
 import subprocess
 import sys
@@ -91,12 +90,8 @@ def cluster(tmp_path_factory):
     for version in (OLD, NEW):
         fetch_kubernetes(version)
     take_over(lab, kept=bool(given))
-    project, clone = Installed(tmp_path_factory.mktemp("project"), lab), tmp_path_factory.mktemp("clone") / "clone"
-    project.done("git", "clone", "--quiet", str(CHECKOUT), str(clone))
-    (clone / ".venv").symlink_to(Path(sys.prefix))
-    project.done("make", "--old-file=dev", "collection", folder=clone)
-    project.done(program("ansible-galaxy"), "collection", "install", str(*clone.glob("plainkube-cluster-*.tar.gz")))
-    shutil.rmtree(clone)
+    project = Installed(tmp_path_factory.mktemp("project"), lab)
+    project.install(tmp_path_factory.mktemp("clone") / "clone")
     if not STATE.exists():
         run = project.play("site", "-e", f"plainkube_kubernetes_version={OLD}")
         assert run.code == 0

@@ -47,7 +47,7 @@ def run(publishers, tmp_path):
     checkout, environment = publishers.checkout(CHECKOUT, tmp_path / "checkout"), publishers.environment(tmp_path)
     assert not shutil.which("go", path=environment["PATH"])
     (tmp_path / "bin/apt-get").unlink()
-    (checkout / "tests/lab/lab.py").write_text(LAB_WITHOUT_HOSTS)
+    (checkout / "extensions/lab/lab.py").write_text(LAB_WITHOUT_HOSTS)
     (checkout / "site.yml").write_text(SITE_WITHOUT_HOSTS)
 
     def command(*words, status=0):

@@ -20,11 +20,11 @@ from closed_network import machine_network
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "plainkube" / "programs"
-LISTS = ("tools", "tests/integration", "tests/lab")
+LISTS = ("tools", "tests/integration", "extensions/lab")
 # The prerequisites listed in README.md.
 FIRST = {"git", "make", "python3", "python3-venv"}
 # Modules run on this machine too, started by integration tests.
-SOURCES = ("tools", "tests/lab", "tests/integration", "plugins")
+SOURCES = ("tools", "extensions/lab", "tests/integration", "plugins")
 PLACES = ("/bin", "/sbin", "/usr/bin", "/usr/sbin")
 # Ignore strings that happen to be program names, commands suggested to users, and commands run on lab nodes.
 NO_PROGRAMS = {"file", "init", "kubectl", "look", "node", "patch", "red", "route", "time", "view", "write"}

@@ -12,8 +12,8 @@ from pathlib import Path
 import playbook_output
 import pytest
 import yaml
-from ansible_collections.plainkube.cluster.tests.lab.plainkube_lab import kernel
-from ansible_collections.plainkube.cluster.tests.lab.plainkube_lab.cli import read_inventory
+from ansible_collections.plainkube.cluster.extensions.lab.plainkube_lab import kernel
+from ansible_collections.plainkube.cluster.extensions.lab.plainkube_lab.cli import read_inventory
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 

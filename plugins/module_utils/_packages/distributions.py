@@ -12,7 +12,7 @@ from .minimum_versions import REMEDY
 from .package_database import source_advice
 
 FAMILIES = ("debian", "rhel")
-# The beginning of PRETTY_NAME in /etc/os-release. The tests run on these: tests/lab/plainkube_lab/model.py.
+# The beginning of PRETTY_NAME in /etc/os-release. The tests run on these: extensions/lab/plainkube_lab/model.py.
 TESTED = re.compile(r"Debian GNU/Linux (12|13)\b")
 TESTED_IN_WORDS = "Debian 12 or 13"
 PERMISSIVE = "To only log denials, run `setenforce 0` and set SELINUX=permissive in /etc/selinux/config."

@@ -11,8 +11,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.plainkube.cluster.tests.lab.plainkube_lab import access, cli, images, machines, podman
-from ansible_collections.plainkube.cluster.tests.lab.plainkube_lab.model import (
+from ansible_collections.plainkube.cluster.extensions.lab.plainkube_lab import access, cli, images, machines, podman
+from ansible_collections.plainkube.cluster.extensions.lab.plainkube_lab.model import (
     Lab,
     LabError,
     Node,

@@ -200,7 +200,7 @@ def test_a_failure_voids_a_pass_unless_it_was_on_uncommitted_code(repository):
 @pytest.mark.parametrize("keep", ["", "1"])
 def test_a_failed_setup_leaves_its_lab_only_on_request(repository, keep):
     shutil.copy(ROOT / "tests/faults/conftest.py", repository.folder / "tests/faults")
-    repository.write("tests/lab/lab.py", LAB_TOOL)
+    repository.write("extensions/lab/lab.py", LAB_TOOL)
     repository.write(f"tests/faults/{A}", FAILED_SETUP)
     assert repository.run(PYTHONPATH=os.pathsep.join(sys.path), KEEP=keep) == (1, [A])
     assert "ERROR at setup of test_it" in repository.output

@@ -1,5 +1,5 @@
 ---
-# How Ansible connects to the containers of tests/lab/lab.py. Inventories of the molecule scenarios link to this file.
+# How Ansible connects to the containers of extensions/lab/lab.py. Inventories of the molecule scenarios link to this file.
 # Each lab has a name (lab_name in hosts.yml), and keeps everything in a folder with that name.
 lab_folder: "{{ lookup('env', 'XDG_CACHE_HOME') or lookup('env', 'HOME') ~ '/.cache' }}/plainkube/lab/labs/{{ lab_name }}"
 

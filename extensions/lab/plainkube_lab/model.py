@@ -12,6 +12,7 @@ from typing import Any
 KINDS = ("container", "vm")
 SUITES = ("bookworm", "trixie")
 NAME = re.compile(r"[a-z0-9]([a-z0-9-]{0,40}[a-z0-9])?")
+HOST = re.compile(r"[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?")
 LABEL = "io.plainkube.lab"
 # The user as whom Ansible logs in.
 USER = "admin"
@@ -125,8 +126,8 @@ def _parse_host(lab: str, host: str, variables: dict[str, Any]) -> tuple[Node | 
             return default
         return value
 
-    if not NAME.fullmatch(host):
-        faults.append(f"{host!r} is not a name of lower case letters, digits and dashes")
+    if not HOST.fullmatch(host):
+        faults.append(f"{host!r} is not a name of lower case letters, digits, dots and dashes")
     kind = choice("lab_kind", KINDS)
     address = str(variables.get("ansible_host", ""))
     try:

@@ -63,7 +63,8 @@ def overlay(kind: str, root: Path = ROOTFS) -> bytes:
         for path in sorted(folder.rglob("*")):
             if path.is_file():
                 mode = 0o755 if path.stat().st_mode & 0o100 else 0o644
-                files[str(path.relative_to(folder))] = (mode, path.read_bytes())
+                # The build of the collection leaves out *.conf, as kubeconfigs are named.
+                files[str(path.relative_to(folder)).removesuffix(".txt")] = (mode, path.read_bytes())
     return pack_tree(files)
 
 

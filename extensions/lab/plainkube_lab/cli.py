@@ -12,8 +12,9 @@ import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from typing import Any
 
-from . import fence, forwarding, kernel, machines, podman, saved
+from . import fence, forwarding, kernel, machines, podman, saved, trial
 from .access import answers_ssh, lab_folder, prepare_identities, ssh_command, system_state, wait_until_ready
 from .images import ensure_container_image, ensure_machine_image, remove_images
 from .model import Lab, LabError, Node, parse_inventory
@@ -60,12 +61,16 @@ def main(arguments: list[str] | None = None) -> int:
         command.add_argument(
             "--inventory", required=True, type=Path, metavar="DIR", help="the inventory that describes the lab"
         )
+        if name == "create":
+            command.add_argument("--like", type=Path, metavar="DIR", help="first write it, with the hosts of this one")
         if name == "restart":
             command.add_argument("nodes", nargs="*", metavar="NODE", help="only these (default: all)")
         if name == "destroy":
             command.add_argument("--all", action="store_true", help="also remove its copy, and the images of all labs")
     options = parser.parse_args(arguments)
     try:
+        if options.command == "create" and options.like:
+            trial.write(listing_of(options.like), options.inventory)
         lab = read_inventory(options.inventory)
         check_needs(lab)
         if options.command == "check":
@@ -93,6 +98,11 @@ def main(arguments: list[str] | None = None) -> int:
 
 
 def read_inventory(folder: Path) -> Lab:
+    """Return the lab that an inventory describes."""
+    return parse_inventory(listing_of(folder))
+
+
+def listing_of(folder: Path) -> dict[str, Any]:
     """Reads an inventory as Ansible does, with the Ansible of this virtual environment if there is one."""
     if not folder.exists():
         raise LabError(f"{folder}: this inventory does not exist")
@@ -102,7 +112,7 @@ def read_inventory(folder: Path) -> Lab:
         raise LabError(
             "ansible-inventory is missing: run this with the Python of the virtual environment that has Ansible"
         )
-    return parse_inventory(json.loads(run([program, "--inventory", folder, "--list"]).stdout))
+    return dict(json.loads(run([program, "--inventory", folder, "--list"]).stdout))
 
 
 def check_needs(lab: Lab) -> None:
