@@ -110,7 +110,7 @@ from ..module_utils._base.errors import PlainkubeError
 from ..module_utils._base.reading import ReadError, run, run_json
 from ..module_utils._explain import firewall_view, host_views, proxy_rules
 from ..module_utils._host import units_io
-from ..module_utils._host.certificate_metrics import lifetime
+from ..module_utils._host.lifetimes import lifetime
 from ..module_utils._host.listening import listeners
 from ..module_utils._reset import reset
 

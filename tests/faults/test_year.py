@@ -59,7 +59,7 @@ def test_each_tag_repairs_its_phase_and_no_other(cluster):
     objects = {
         "cluster": "-n kube-system {} poddisruptionbudget coredns",
         "traffic": "-n plainkube-ingress {} poddisruptionbudget traefik",
-        "applications": "-n shop {} networkpolicy plainkube-isolation",
+        "applications": "-n shop {} networkpolicy tenant-connections",
     }
     for words in objects.values():
         cluster.kubectl(words.format("delete"))
@@ -127,6 +127,7 @@ def test_an_ingress_gets_a_certificate_and_a_new_one_without_a_lost_request(clus
 
 
 def test_everything_is_back_after_a_shutdown_and_a_start_in_the_worst_order(cluster):
+    """The playbook is shut_down_cluster.yml."""
     lab, db = cluster.lab, Database(cluster.lab, "node1")
     db.import_image()
     db.apply()

@@ -14,7 +14,7 @@ from urllib.parse import urlsplit
 from .._base import commands
 from .._base.clock_skew import not_valid_yet
 from .._base.http_client import Tls, ask
-from .._host.certificate_metrics import lifetime
+from .._host.lifetimes import lifetime
 from .._host.listening import etcd_peers
 
 CERTIFICATES = "/etc/etcd/pki"

@@ -17,7 +17,7 @@ from typing import Any, Callable
 from .._base import commands, reading
 from .._base.errors import PlainkubeError, shortened
 from .._base.http_client import Tls, ask
-from .._host.certificate_metrics import lifetime
+from .._host.lifetimes import lifetime
 from . import node_journal
 from .node import CLIENT, CNI, UNITS
 

@@ -8,16 +8,15 @@ The role host installs this file, and a timer runs it.
 from __future__ import annotations
 
 import json
-import ssl
 import sys
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 
-from .._base import commands
 from .._base.atomic_files import write_atomically
 from .._base.errors import PlainkubeError
 from .._kubernetes import tls_secrets
 from .._kubernetes.own_server import from_api
+from .lifetimes import lifetime
 
 FILE, SERVED_FILE = "plainkube-certificates.prom", "plainkube-ingress-certificates.prom"
 # Among the paths: also read those that the ingress serves, from this host's API server.
@@ -27,14 +26,6 @@ METRICS = {
     "notBefore": ("certificate_not_before_timestamp_seconds", "When a certificate became valid."),
     "notAfter": ("certificate_not_after_timestamp_seconds", "When a certificate expires."),
 }
-
-
-def lifetime(content: bytes) -> dict[str, int]:
-    """Return the ends of the lifetime of the first certificate. Raises PlainkubeError if there is none."""
-    command = ["openssl", "x509", "-noout", "-startdate", "-enddate"]
-    printed = commands.output(command, PlainkubeError, 60, content.decode("ascii", "ignore"))
-    lines = (line.partition("=") for line in printed.splitlines())
-    return {name: ssl.cert_time_to_seconds(time) for name, _equals, time in lines}
 
 
 def _write(file: Path, prefix: str, cluster: str, label: str, found: Mapping[str, Mapping[str, int]]) -> None:
@@ -57,10 +48,10 @@ def write_served(cluster: str, directory: str) -> None:
     found = {}
     for name, content in contents.items():
         try:
-            found[name] = lifetime(content)
-        except (PlainkubeError, ValueError):
+            found[name] = lifetime(f"The Secret {name}", content)
+        except ValueError as error:
             # What a tenant has stored must not fail a unit of the host.
-            print(f"The Secret {name} has no certificate.")
+            print(error)
     _write(Path(directory, SERVED_FILE), "plainkube_ingress_", cluster, "secret", found)
 
 
@@ -76,8 +67,8 @@ def main(arguments: Iterable[str] = (), root: str = "/") -> str | None:
     found, faults = {}, []
     for path in sorted(path for pattern in patterns for path in Path(root).glob(pattern.lstrip("/"))):
         try:
-            found[str(path)] = lifetime(path.read_bytes())
-        except (OSError, PlainkubeError) as error:
-            faults.append(f"{path}: openssl cannot read a certificate: {error}")
+            found[str(path)] = lifetime(str(path))
+        except ValueError as error:
+            faults.append(str(error))
     _write(Path(directory, FILE), "plainkube_", cluster, "path", found)
     return "\n".join(faults) or None

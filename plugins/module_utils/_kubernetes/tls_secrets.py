@@ -44,7 +44,7 @@ def served(get: Callable[[str], Mapping[str, Any]]) -> dict[str, bytes]:
         secrets = [*workers.map(read, sorted({secret for kind, thing in users for secret in secrets_of(kind, thing)}))]
     own = get(f"/api/v1/namespaces/{INGRESS_NAMESPACE}/secrets").get("items") or ()
     return {
-        "{namespace}/{name}".format(**secret["metadata"]): base64.b64decode(content)
+        "{namespace}/{name}".format(**secret["metadata"]): content
         for secret in (*secrets, *(secret for secret in own if secret.get("type") == TLS))
-        if (content := (secret.get("data") or {}).get("tls.crt"))
+        if (content := base64.b64decode((secret.get("data") or {}).get("tls.crt", "")))
     }
