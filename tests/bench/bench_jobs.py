@@ -42,8 +42,8 @@ NAME, WORKER = "bench-3", {"node4": {"ansible_host": "10.89.90.14"}}
 ADMIN = kubeadm.MIRROR.parent / "lab/labs" / NAME / "state/admin.conf"
 VERSION = "plainkube_kubernetes_version"
 OLDER_MINOR, OLDER_PATCH, NEWEST = "1.36.7", "1.37.1", "1.37.3"
-# The hosts are still busy with their boot.
-BOOT_SECONDS = 10
+# Hosts are still busy after their boot or a job. The next job waits until this share of the processors is idle.
+IDLE_SHARE, CALM_SECONDS = 0.7, 40
 
 
 class Job(NamedTuple):
@@ -84,6 +84,15 @@ def clocks() -> tuple[float, float, float]:
     return time.monotonic(), used.ru_utime + used.ru_stime, idle
 
 
+def await_calm() -> None:
+    """Wait until the processors have been mostly idle for two seconds."""
+    for _attempt in range(CALM_SECONDS // 2):
+        idle = clocks()[2]
+        time.sleep(2)
+        if clocks()[2] - idle >= 2 * IDLE_SHARE * (os.cpu_count() or 1):
+            return
+
+
 def timed(work: Callable[[], object], serving: Serving | None = None) -> dict[str, float]:
     """Do a job, and return its seconds with their three parts."""
     with ThreadPoolExecutor(1) as pool:
@@ -103,7 +112,7 @@ def booted_hosts() -> Iterator[Lab]:
     with tempfile.TemporaryDirectory() as folder:
         hosts = add_worker(inventory(Path(folder, "lab"), 3))
         with fresh_lab(hosts):
-            time.sleep(BOOT_SECONDS)
+            await_calm()
             yield Lab(hosts)
 
 
@@ -136,6 +145,8 @@ def measure(checkout: Path, names: list[str]) -> dict[str, dict[str, float]]:
             (hosts / "group_vars/all/jobs.yml").write_text(yaml.safe_dump(settings))
             if prepare := {"new_worker": add_worker, "maintenance": offer_update}.get(name):
                 prepare(hosts)
+            if name != "run_right_after":
+                await_calm()
             words = (hosts, f"playbooks/{job.playbook}.yml", "-e", json.dumps(job.extra))
             work = partial(play, *words, checkout=CHECKOUT if name == "collection_update" else checkout)
             figures[name] = timed(work, Serving(lab, ADMIN.read_text, job.nodes) if job.nodes else None)
@@ -152,6 +163,7 @@ def measure_kubeadm(names: list[str]) -> dict[str, dict[str, float]]:
         jobs = {"first_run": peer.install, "new_worker": peer.add_worker, "patch_upgrade": lambda: peer.upgrade(NEWEST)}
         for name in (name for name in jobs if name in names):
             nodes = JOBS[name].nodes
+            await_calm()
             figures[name] = timed(jobs[name], Serving(lab, peer.kubeconfig, nodes) if nodes else None)
             print(f"kubeadm: {name}: {figures[name]}", flush=True)
     return figures

@@ -90,6 +90,13 @@ def pass_gate(plan: Plan, definitions: dict[str, Any], deadline: int) -> None:
         )
 
 
+def set_enablement(plans: list[Plan]) -> None:
+    """Enable and disable units. Each call makes systemd read all units again. Raises UnitError."""
+    for verb in ("enable", "disable"):
+        if names := [plan.wanted.name for plan in plans if plan.enablement == verb]:
+            units_io.systemctl(verb, names)
+
+
 @dataclass(frozen=True)
 class Waiting:
     """A unit that is starting. old_invocation: of the process that has to end first, or empty."""
@@ -113,14 +120,12 @@ class Act:
         # For each unit that is ready: its invocation, and since when.
         self._ready: dict[str, tuple[str, float]] = {}
 
-    def run(self) -> None:
+    def run(self, with_enablement: bool = True) -> None:
         """Carry out all plans and return when all units are ready. Raises UnitError."""
         self._read_unit_files()
-        for verb in ("enable", "disable"):
-            names = [plan.wanted.name for plan in self.plans if plan.enablement == verb]
-            if names:
-                self.touched = True
-                units_io.systemctl(verb, names)
+        if with_enablement and any(plan.enablement != "none" for plan in self.plans):
+            self.touched = True
+            set_enablement(self.plans)
 
         # Units that do not run yet may depend on each other, so all are started before waiting for any of them.
         waiting: list[Waiting] = []

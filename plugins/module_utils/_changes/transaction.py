@@ -18,7 +18,7 @@ from .._host import certificates_io, files, files_io, run_lock, undo, units_io
 from .._host.units import OWN_FILES, Plan, Unit, UnitError, Wanted, wanted_units
 from . import command_trial
 from .messages import ChangeSet, Preparation
-from .restarts import Act, failures, pass_gate, plan_units
+from .restarts import Act, failures, pass_gate, plan_units, set_enablement
 
 # The change has just waited for its whole deadline, so a rollback only allows for a check that fails once.
 ROLLBACK_GATE_SECONDS = 10
@@ -72,6 +72,7 @@ def _change_all(switches: Sequence[Switch]) -> None:
             one.save()
             begun.append(one)
             one.change()
+        set_enablement([plan for one in switches for plan in one.plans])
         # The time for which they have to stay ready passes for all at once.
         for one in switches:
             one.prove()
@@ -242,7 +243,7 @@ class Switch:
             units_io.daemon_reload()
         self.plans = plan_units(self.wanted, inputs_must_exist=True)
         self.act = Act(self.plans, self.definitions, self.deadline, wait=self.request["wait"])
-        self.act.run()
+        self.act.run(with_enablement=False)
 
     def prove(self) -> None:
         """Wait until the restarted units have stayed ready."""

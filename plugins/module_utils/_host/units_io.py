@@ -72,7 +72,10 @@ def daemon_reload() -> None:
     """
     argv = ["systemctl", "list-units", "--plain", "--no-legend", "--state=active,activating,reloading"]
     names = [line.split()[0] for line in _run([*argv, "--type=service,timer,socket"], 30).splitlines() if line.strip()]
-    stamp([path for unit in show(names).values() if unit.need_daemon_reload for path in own_unit_files(unit)])
+    # systemd takes long to show a unit, and only those with files here matter.
+    there = {path.name.removesuffix(".d") for path in Path(OWN_FILES).glob("*")}
+    own = [name for name in names if name in there or "@" in name]
+    stamp([path for unit in show(own).values() if unit.need_daemon_reload for path in own_unit_files(unit)])
     systemctl("daemon-reload", [])
 
 
