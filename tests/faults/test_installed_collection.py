@@ -9,10 +9,6 @@ from __future__ import annotations
 
 import hashlib
 import json
-import os
-import shutil
-import subprocess
-import sys
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -20,23 +16,20 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import entries, load
-from documented_commands import printed
 from faults_lab import (
-    CHECKOUT,
     FOLDER,
-    RUN_AT_MOST,
     Lab,
     Run,
     api_at,
     fetch_kubernetes,
     installed,
     program,
-    run_command,
     wait_for,
 )
 from imitated_publishers import before_release
 from internet import Internet, serving
 from single_roles import ALONE, play
+from user_project import Project
 
 NEW, OLD = entries(load())["kubelet"]["versions"][:2]
 # This inventory has hosts in every group.
@@ -65,51 +58,6 @@ INPUTS: dict[str, dict[str, Any]] = {
 CHANGE = {"etcd_restore", "export_monitoring", "guard_rails", "host_hardening", "reset", "quota"}
 # There is no second cluster, so this role only gets as far as its checks. test_twin.py has the rest.
 REFUSALS = {"twin": "has no keys for the Secrets of another"}
-
-
-class Project:
-    """A folder with the installed collection and an inventory, in which playbooks can be run."""
-
-    def __init__(self, folder: Path, lab: Lab) -> None:
-        self.folder, self.lab, self.prefix = folder, lab, list[str]()
-        shutil.copytree(lab.inventory, folder / "inventory")
-        (folder / "ansible.cfg").write_text(printed("docs/install.md", "ini")[0])
-        foreign = [name for name in os.environ if name.startswith("ANSIBLE_") or name == "PYTHONPATH"]
-        self.environment = {
-            **{name: value for name, value in os.environ.items() if name not in foreign},
-            "ANSIBLE_NOCOLOR": "1",
-            # Overrides the default path in the user's home directory.
-            "ANSIBLE_COLLECTIONS_PATH": str(folder / "collections"),
-        }
-
-    def done(self, *command: str, folder: Path | None = None) -> str:
-        """Run a command, assert that it succeeds, and return its output."""
-        done = subprocess.run(
-            command,
-            cwd=folder or self.folder,
-            env=self.environment,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            text=True,
-            timeout=RUN_AT_MOST,
-            check=False,
-        )
-        assert done.returncode == 0, done.stdout
-        return done.stdout
-
-    def install(self, clone: Path) -> None:
-        """Install the tarball of the last commit, as docs/install.md says."""
-        self.done("git", "clone", "--quiet", str(CHECKOUT), str(clone))
-        (clone / ".venv").symlink_to(Path(sys.prefix))
-        # Skip the dev target: the virtual environment already has its packages.
-        self.done("make", "--old-file=dev", "collection", folder=clone)
-        self.done(program("ansible-galaxy"), "collection", "install", str(*clone.glob("plainkube-cluster-*.tar.gz")))
-        shutil.rmtree(clone)
-
-    def run(self, playbook: str, *words: str, **extra: Any) -> Run:
-        """Run a playbook of this folder, or of the collection, on the lab's hosts."""
-        command = [program("ansible-playbook"), "-i", "inventory", playbook, *words, "-e", json.dumps(extra)]
-        return run_command([*self.prefix, *command], self.folder, self.environment)
 
 
 def said(run: Run, *signs: str) -> str:

@@ -9,25 +9,23 @@ from __future__ import annotations
 
 import json
 import os
-import signal
 import subprocess
 import sys
 import sysconfig
 import time
 from base64 import b64encode
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 import pytest
 from all_options import PLAYBOOKS
 from certificates_past import Past
-from faults_lab import CHECKOUT, FOLDER, Lab, fetch_kubernetes, program, run_command, take_over, wait_for
+from faults_lab import CHECKOUT, FOLDER, Lab, fetch_kubernetes, program, take_over, wait_for
 from plainkube_lab import podman
 from plainkube_lab.access import lab_cache, lab_folder
 from playbook_files import reading_playbooks
-from test_installed_collection import Project
+from user_project import Project
 
 INVENTORY = "faults-status"
 OLD, NEW = "1.37.1", "1.37.3"
@@ -46,43 +44,6 @@ SILENCING = """
 """
 
 
-class Installed(Project):
-    def command(self, playbook, *words):
-        name = playbook if playbook.endswith(".yml") else f"plainkube.cluster.{playbook}"
-        return [program("ansible-playbook"), "-i", "inventory", *words, name]
-
-    def play(self, playbook, *words):
-        run = run_command(["timeout", "900", *self.command(playbook, *words)], self.folder, self.environment)
-        print(f"{playbook} has ended with {run.code} after {run.seconds:.1f} s:\n{run.output[-5000:]}", flush=True)
-        return run
-
-    def status(self):
-        """Return the JSON report, with the run's duration, and its problems by subject."""
-        run = self.play("status", "-e", "status_report_json=status.json")
-        state = json.loads((self.folder / "status.json").read_text())
-        (self.folder / "status.json").unlink()
-        assert (run.code == 0, run.changed) == (state["well"], set())
-        assert len(run.output.splitlines()) <= 40
-        return {**state, "seconds": run.seconds, "about": {one["subject"]: one for one in state["problems"]}}
-
-    def wait_until_well(self):
-        wait_for("a cluster that is well", lambda: self.status()["well"], 120, 3)
-
-    @contextmanager
-    def killed_afterwards(self, playbook, *words):
-        with subprocess.Popen(
-            self.command(playbook, *words),
-            cwd=self.folder,
-            env=self.environment,
-            stdin=subprocess.DEVNULL,
-            start_new_session=True,
-        ) as process:
-            try:
-                yield process
-            finally:
-                os.killpg(process.pid, signal.SIGKILL)
-
-
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
     given = os.environ.get("LAB_INVENTORY")
@@ -90,7 +51,7 @@ def cluster(tmp_path_factory):
     for version in (OLD, NEW):
         fetch_kubernetes(version)
     take_over(lab, kept=bool(given))
-    project = Installed(tmp_path_factory.mktemp("project"), lab)
+    project = Project(tmp_path_factory.mktemp("project"), lab)
     project.install(tmp_path_factory.mktemp("clone") / "clone")
     if not STATE.exists():
         run = project.play("site", "-e", f"plainkube_kubernetes_version={OLD}")

@@ -12,7 +12,8 @@ from documented_commands import printed
 from faults_lab import FOLDER, Lab, fetch_kubernetes, run_command
 from plainkube_lab import podman
 from plainkube_lab.system import cache_folder
-from test_installed_collection import NEW, Project
+from test_installed_collection import NEW
+from user_project import Project
 
 # Nothing listens there.
 HOSTS = {"one.example.org": {"ansible_host": "127.0.0.9", "ansible_port": 9}}

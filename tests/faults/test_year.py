@@ -22,7 +22,7 @@ from drift import edit_files
 from faults_lab import FOLDER, Lab, fill_mirror, take_over, wait_for
 from plainkube_lab import podman
 from test_closed_ingress import answer
-from test_status import Installed
+from user_project import Project
 
 NAME, SITE, LIFETIME = "faults-defaults", "shop.test", 75
 TENANTS = {"tenants": {"shop": {"namespaces": ["shop"], "create_namespaces": True}}}
@@ -38,7 +38,7 @@ def cluster(tmp_path_factory):
     fill_mirror("local-path-provisioner", "busybox")
     lab = Lab(FOLDER / "inventories" / NAME)
     take_over(lab, kept=bool(os.environ.get("LAB_INVENTORY")))
-    project = Installed(tmp_path_factory.mktemp("project"), lab)
+    project = Project(tmp_path_factory.mktemp("project"), lab)
     project.install(tmp_path_factory.mktemp("clone") / "clone")
     hosts = {SITE: [lab.nodes["node2"].address]}
     set_variables(project, "year", plainkube_storage=True, plainkube_tenants=TENANTS, plainkube_dns_hosts=hosts)
