@@ -48,6 +48,8 @@ DERIVED = {
     "network_policy_enabled": "plainkube_network_policy",
 }
 COPY = re.compile(rf"\{{\{{ ({PREFIX}\w+) \}}\}}")
+# The manual asks for other values in these than in the variables that they copy.
+MEANT_TO_DIFFER = ("local_volumes_twin_repository", "local_volumes_twin_environment")
 # Inputs that allow a run to destroy something. Nobody should set one because its name is similar.
 DESTRUCTIVE = re.compile(r"confirm|delete|downgrade|force|lost|member|remove|undo|unverified")
 SIMILARITY = 0.75
@@ -72,7 +74,7 @@ def mirror_warnings(
             for host, given in inputs.items()
             if name in given and (name in DERIVED or given[name] != contract[host].get(source))
         ]
-        if hosts:
+        if hosts and name not in MEANT_TO_DIFFER:
             yield (
                 f"{name} is set{_on(hosts, inputs)}. It replaces {source}, but only for one role of plainkube.cluster. "
                 "Ignore this if you intend it. If the variable belongs to other software, hide it from the run with "
