@@ -130,6 +130,10 @@ bench-tenancy: dev ## Measure quotas for 1,000 namespaces, compared with kuberne
 	@$(VENV)/python tests/bench/bench_tenancy.py
 	@$(VENV)/python tests/bench/compare.py bench_audit.py
 
+.PHONY: bench-volumes
+bench-volumes: dev ## Compare backups and restores of local volumes with plain restic, and measure moves and many claims
+	@$(VENV)/python tests/bench/bench_volumes.py
+
 .PHONY: bench-growth
 bench-growth: dev ## Measure how drains, plans and the dealing of addresses grow at ten times the size
 	@$(VENV)/python tests/bench/bench_growth.py
