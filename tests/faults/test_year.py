@@ -34,7 +34,7 @@ def set_variables(cluster, name, **variables):
 
 
 @pytest.fixture(scope="module")
-def cluster(tmp_path_factory):
+def cluster(tmp_path_factory, with_helm):
     fill_mirror("local-path-provisioner", "busybox")
     lab = Lab(FOLDER / "inventories" / NAME)
     take_over(lab, kept=bool(os.environ.get("LAB_INVENTORY")))
@@ -55,32 +55,24 @@ def test_each_tag_repairs_its_phase_and_no_other(cluster):
     lab, summary = cluster.lab, cluster.folder / "summary.json"
     cluster.environment["PLAINKUBE_SUMMARY"] = str(summary)
     edited = edit_files(lab, dict.fromkeys({record["hosts"] for record in records().values()} - {"edge"}, "node1"))
-    phases = {f'"{drift.named}': records()[drift.record]["phase"] for drift in edited}
+    phases = {drift.named: records()[drift.record]["phase"] for drift in edited}
+    # The control plane has it too, but its tag comes later.
+    phases["/etc/kubernetes/pki/ca.crt"] = "nodes"
     objects = {
         "cluster": "-n kube-system {} poddisruptionbudget coredns",
         "traffic": "-n plainkube-ingress {} poddisruptionbudget traefik",
         "applications": "-n shop {} networkpolicy tenant-connections",
     }
     for words in objects.values():
-        cluster.kubectl(words.format("delete"))
+        cluster.kubectl(words.format("delete --ignore-not-found"))
     assert set(phases.values()) == {"hosts", "etcd", "control_plane", "nodes", "services"}
-    # Backwards, so that no tag finds the phases before it in order.
-    left = [
-        "applications",
-        "verify",
-        "cleanup",
-        "services",
-        "traffic",
-        "cluster",
-        "nodes",
-        "control_plane",
-        "etcd",
-        "hosts",
-    ]
+    # Backwards, so that no tag finds the phases before it in order. The checks would find the drift.
+    left = "applications cleanup services traffic cluster nodes control_plane etcd hosts verify".split()  # noqa: SIM905
     while left:
         assert cluster.play("site", "--tags", tag := left.pop(0)).code == 0
-        changes = json.dumps(json.loads(summary.read_text())["changes"])
-        assert {name for name in phases if name in changes} == {name for name in phases if phases[name] == tag}
+        tasks = json.loads(summary.read_text())["changes"]
+        changes = {one["what"] for task in tasks for one in task.get("changes") or ()}
+        assert changes & phases.keys() == {name for name in phases if phases[name] == tag}
         missing = {phase for phase, words in objects.items() if not cluster.kubectl(words.format("get"), fatal=False)}
         assert missing == objects.keys() & left
     assert cluster.play("site").changed == set()
