@@ -62,6 +62,7 @@ JOBS = {
     "first_run": Job(nodes=3),
     "run_right_after": Job(),
     "second_run": Job(),
+    "three_pings": Job(str(CHECKOUT / "tests/bench/pings")),
     "one_setting": Job(settings={"node_maximum_pods": 99}),
     "new_worker": Job(nodes=4),
     "backup": Job("backup_etcd"),
@@ -147,7 +148,7 @@ def measure(checkout: Path, names: list[str]) -> dict[str, dict[str, float]]:
                 prepare(hosts)
             if name != "run_right_after":
                 await_calm()
-            words = (hosts, f"playbooks/{job.playbook}.yml", "-e", json.dumps(job.extra))
+            words = (hosts, str(Path("playbooks", f"{job.playbook}.yml")), "-e", json.dumps(job.extra))
             work = partial(play, *words, checkout=CHECKOUT if name == "collection_update" else checkout)
             figures[name] = timed(work, Serving(lab, ADMIN.read_text, job.nodes) if job.nodes else None)
             print(f"{checkout}: {name}: {figures[name]}", flush=True)

@@ -405,6 +405,7 @@ never:
     - make bench-ingress
     - make bench-services
     - make bench-tenancy
+    - make bench-volumes
     - make mutants
     - make mutants FILE=quorum.py
     - make reference COMPARE=<commit>
