@@ -50,5 +50,5 @@ def test_molecule_builds_the_cluster_on_containers_and_leaves_nothing(tmp_path):
     assert (early.code != 0, "UNREACHABLE" in early.output) == (True, False)
     run = molecule(test)
     assert run.code == 0, run.output[-8000:]
-    assert "one.example.org" in run.changed
+    assert "changed: [one.example.org]" in run.output
     assert (podman.containers("trial"), Path.home().joinpath(".plainkube/production").exists()) == ({}, False)
