@@ -181,6 +181,7 @@ TRIMMED = {
     "etcd_backup_password",
     "etcd_backup_sftp_key",
     "local_volumes_sftp_key",
+    "local_volumes_twin_sftp_key",
     "plainkube_backup_password",
     "plainkube_twin_password",
     "twin_sftp_key",
