@@ -6,3 +6,6 @@ minor_changes:
     Monitoring - The alert ``IngressCertificateExpiresSoon`` covers the certificates of Ingresses, Gateways and the ingress itself.
   - >-
     Molecule - The installed collection can `try your inventory on throwaway containers <docs/molecule.md>`__.
+  - >-
+    Monitoring - The alert ``RegularRunMissing`` fires if no scheduler runs ``site.yml``. If your cron or CI does, set
+    ``PLAINKUBE_REGULAR_RUN=true`` in its environment.

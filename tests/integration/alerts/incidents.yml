@@ -456,6 +456,13 @@ a unit stops, one keeps crashing, and another host no longer reports its units:
     UnitDown{node="b", unit="plainkube-load-balancer.service"}: 3
     UnitsUnwatched{node="c"}: 7
 
+nobody has set up the regular run:
+  series:
+    plainkube_regular_run_.*: {0: gone}
+    plainkube_certificate_not_before_timestamp_seconds: -3000000
+  fires:
+    RegularRunMissing: 5
+
 the regular run has failed, while a host that missed it still expects the next one:
   series:
     plainkube_regular_run_due_timestamp_seconds{node="b"}: 90
