@@ -113,7 +113,9 @@ def test_a_release_is_committed_tagged_and_built_but_not_published(checkout: Pat
     frozen = f"{version}:tests/released/{before[:8]}"
     assert git(checkout, "ls-tree", "--name-only", frozen).split() == ["inventories", "stored"]
     assert len(list(checkout.glob("tests/released/*/inventories"))) == 1
-    assert git(checkout, "rev-parse", f"{frozen}/inventories") == git(checkout, "rev-parse", f"{before}:inventories")
+    # The link is replaced by its file.
+    differing = git(checkout, "diff", "--name-only", f"{before}:inventories", f"{frozen}/inventories")
+    assert differing == "lab/group_vars/all/overrides.yml"
     assert git(checkout, "cat-file", "-t", version) == "tag"
     assert git(checkout, "status", "--porcelain") == ""
     assert git(checkout, "worktree", "list").count("\n") == 0
@@ -140,7 +142,7 @@ def test_a_tarball_with_the_wrong_files_is_refused(checkout: Path) -> None:
 
 def packed_files(checkout: Path) -> set[str]:
     """Return the files that the collection must consist of."""
-    folders = ["docs", "meta", "playbooks", "plugins", "roles", "inventories", ":!inventories/lab"]
+    folders = ["docs", "extensions", "meta", "playbooks", "plugins", "roles", "inventories", ":!inventories/lab"]
     files = [":(glob)*.md", "CHANGELOG.rst", "LICENSE", "requirements.txt", "changelogs/changelog.yaml"]
     return {"MANIFEST.json", "FILES.json", *git(checkout, "ls-files", *folders, *files).splitlines()}
 

@@ -131,7 +131,7 @@ def test_a_role_reads_no_input_of_another_role(role: str) -> None:
     if role == "local_volumes":
         # Volumes are backed up without a further setting: to the same server as etcd, with metrics in the same place.
         foreign -= {"etcd_backup_sftp_key", "etcd_backup_sftp_known_hosts", "host_metrics_folder"}
-        foreign -= {"etcd_backup_repository", "etcd_backup_environment"}
+        foreign -= {"etcd_backup_repository", "etcd_backup_environment", "twin_sftp_key"}
     if role == "preflight":
         # It checks that the host can take these before anything changes.
         foreign -= {"host_sysctls", "node_eviction_hard", "node_kube_reserved", "node_system_reserved"}

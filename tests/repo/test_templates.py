@@ -312,7 +312,7 @@ CHECKED = {"name": "web", "kind": "http", "port": 8080, "check_path": "/it's#1"}
         ("pod-security.yml", {"control_plane_pod_security": {"enforce": "restricted"}}, "enforce: restricted\n"),
         ("etcd.service", {"etcd_data_dir": "/my data"}, '\nReadWritePaths="/my data"\n'),
         ("etcd-backup@.service", {"etcd_backup_folder": "/my data"}, '\nReadWritePaths="-/my data"\n'),
-        ("certificate-metrics.service", {"host_metrics_folder": "/my data"}, ' "/my data" \\\n'),
+        ("certificate-metrics.service", {"host_metrics_folder": "/my data"}, ' "/my data" ingress \\\n'),
         ("environment", {"etcd_backup_environment": {"X": "a${b}c"}}, "\nX='a${b}c'\n"),
         ("haproxy.cfg", {"plainkube_edge_services": [CHECKED]}, "httpchk GET '/it'\\''s#1'\n"),
         ("keepalived.conf", {"edge_router_password": "a!b"}, 'auth_pass "a!b"\n'),
