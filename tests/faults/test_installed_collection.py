@@ -91,7 +91,8 @@ def cluster(project: Project) -> Project:
 
 
 def test_the_installed_collection_builds_a_cluster(cluster: Project) -> None:
-    listed = json.loads(cluster.done(program("ansible-galaxy"), "collection", "list", "--format", "json"))
+    # ansible-core first warns of a collection of its own.
+    listed = json.loads(cluster.done(program("ansible-galaxy"), "collection", "list", "--format=json").splitlines()[-1])
     places = [place for place, collections in listed.items() if "plainkube.cluster" in collections]
     assert places == [str(cluster.folder / "collections/ansible_collections")]
     nodes = api_at(cluster.lab, "alpha").list_node().items
