@@ -14,7 +14,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.sandbox im
 ROLES = Path(__file__).resolve().parents[2] / "roles"
 # systemd-analyze security: 0 is locked down, 10 is unprotected. Update the score here if you loosen a sandbox.
 EXPOSURES = {
-    "certificate-metrics": 1.5,
+    "certificate-metrics": 2.2,
     "containerd": 9.6,
     "edge-backends": 2.0,
     "etcd": 1.2,

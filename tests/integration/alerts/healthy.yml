@@ -117,6 +117,8 @@ plainkube_etcd_rehearsal_last_run_ok{instance="a"}: 1
 plainkube_etcd_rehearsal_last_success_timestamp_seconds{instance="a"}: -600000
 plainkube_certificate_not_before_timestamp_seconds{instance="a", path="/etc/etcd/pki/peer.crt"}: -3600
 plainkube_certificate_not_after_timestamp_seconds{instance="a", path="/etc/etcd/pki/peer.crt"}: 31536000
+plainkube_ingress_certificate_not_before_timestamp_seconds{node="a", secret="shop/site"}: -3600
+plainkube_ingress_certificate_not_after_timestamp_seconds{node="a", secret="shop/site"}: 7700000
 plainkube_regular_run_began_timestamp_seconds{node="b"}: -3600
 plainkube_regular_run_due_timestamp_seconds{node="b"}: 2000000
 # This host was down during the last runs.

@@ -330,7 +330,7 @@ def test_a_repository_that_is_away_is_not_created_again_and_the_api_is_not_neede
     assert "it no longer exists" in site.program("backup", code=1)
     assert "it no longer exists" in faults(site)[site.claim]
     (site.store / "config").unlink()
-    assert "Mount its file system" in site.program("backup", "--replaced", code=1)
+    assert "Mount it on this node" in site.program("backup", "--replaced", code=1)
     assert not own.exists()
     (site.store / "config").touch()
     (site.folder / "away").rename(own)
