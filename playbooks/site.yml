@@ -146,5 +146,5 @@
       when: ansible_check_mode and plainkube_fail_on_drift | default(false) | bool
       tags: [*any_phase]
     - name: Note that a regular run has succeeded
-      ansible.builtin.import_tasks: included/tasks/note_regular_run.yml
+      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _note_regular_run, rolespec_validate: false, public: true}
       vars: {__cluster_run_has_ended: true, __cluster_is_site: true}

@@ -11,7 +11,7 @@
   tasks:
     # Before the validation, whose failure counts too.
     - name: Note that a regular run begins
-      ansible.builtin.import_tasks: tasks/note_regular_run.yml
+      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _note_regular_run, rolespec_validate: false, public: true}
       vars: {__cluster_run_has_ended: false}
     # This check reports all faults at once. Ansible's own would stop at the first wrong type.
     - name: Validate the inventory and group the hosts

@@ -144,6 +144,10 @@ class Host:
             "health.failures_and_warnings": lambda _definitions, _deadline: {"failed": {}, "warnings": {}},
             "health.report": lambda *_checks: {"changed": False, "healthy": True, "failures": [], "results": []},
             "regular_run.read": dict,
+            "regular_run.begin": lambda *_when: self.texts.update({"regular run": "began"}),
+            "regular_run.succeed": lambda *_when: self.texts.update(
+                {"regular run": f"{self.texts['regular run']} succeeded"}
+            ),
             "regular_run.forget": lambda _folder: False,
             "reading.read": lambda order: healthy_report(order, self.texts.get("nodes", "").split()),
         }

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""site.yml with --tags, on replayed hosts and against a real API server."""
+"""site.yml with --tags or from a scheduler, on replayed hosts and against a real API server."""
 
 from __future__ import annotations
 
@@ -12,8 +12,6 @@ import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
 from ansible_collections.plainkube.cluster.plugins.module_utils._record.record_io import RECORD
 from api_servers import CHECKOUT
-
-pytestmark = pytest.mark.long
 
 FILES = {
     "hosts": "/etc/sysctl.d/95-plainkube.conf",
@@ -68,6 +66,7 @@ def cluster():
         yield found
 
 
+@pytest.mark.long
 def test_each_tag_repairs_the_drift_of_its_phase_and_of_no_other(cluster):
     cluster.drift()
     left = {*FILES, *OBJECTS}
@@ -79,6 +78,7 @@ def test_each_tag_repairs_the_drift_of_its_phase_and_of_no_other(cluster):
     assert cluster.site()["changed_hosts"] == []
 
 
+@pytest.mark.long
 def test_a_partial_run_protects_what_it_adds_and_forgets_nothing_that_is_still_there(cluster):
     cluster.site("--tags", "nodes", "-e", '{"node_extra_config": {"podsPerCore": 9}}')
     assert "node_extra_config" in cluster.record()["options"]
@@ -88,8 +88,16 @@ def test_a_partial_run_protects_what_it_adds_and_forgets_nothing_that_is_still_t
     assert "node_extra_config" not in cluster.record()["options"]
 
 
+@pytest.mark.long
 def test_a_new_host_is_refused_without_the_phases_that_it_needs(cluster):
     before = cluster.record()
     with pytest.raises(SystemExit, match="worker-03: a new host needs every phase"):
         cluster.site("--tags", "nodes", inventory="many")
     assert cluster.record() == before
+
+
+def test_only_a_whole_regular_run_is_noted(cluster, monkeypatch):
+    monkeypatch.setenv("PLAINKUBE_REGULAR_RUN", "true")
+    for options, noted in ((["--tags", "cleanup"], None), ([], "began succeeded")):
+        assert cluster.site(*options)["changed_hosts"] == []
+        assert json.loads(cluster.host.read_text())["texts"].get("regular run") == noted
