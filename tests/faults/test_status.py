@@ -23,7 +23,7 @@ from all_options import PLAYBOOKS
 from certificates_past import Past
 from faults_lab import CHECKOUT, FOLDER, Lab, fetch_kubernetes, program, take_over, wait_for
 from plainkube_lab import podman
-from plainkube_lab.access import lab_cache, lab_folder
+from plainkube_lab.access import installing, lab_cache, lab_folder
 from playbook_files import reading_playbooks
 from user_project import Project
 
@@ -184,6 +184,8 @@ def test_the_timer_renews_a_certificate(cluster):
     assert "scheduler" not in state["production_lacks"]
     assert "[backup_server, alerts, admin_networks]" in journal
 
+    # Without it, only root sees the state of a unit.
+    lab.ssh("alpha", f"{installing('dbus')} && systemctl start dbus")
     lab.send("alpha", b"plainkube_api_port: many\n", "/home/admin/my project/inventory/group_vars/all/wrong.yml")
     lab.ssh("alpha", f"! systemctl start {UNIT}; rm /home/admin/my*/inventory/group_vars/all/wrong.yml")
     assert "the last regular run has failed" in play("status")

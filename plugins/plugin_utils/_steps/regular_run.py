@@ -47,7 +47,9 @@ def plan(task: Task, *, cluster_name: str, calendar: str, wanted: bool) -> Resul
             files = timer.files(cluster_name, calendar, words, os.getuid(), str(Path.cwd()), os.environ)
         except Unwritable as error:
             raise PlainkubeError(str(error)) from None
-    is_on = timer.state(f"{name}.timer") == "active"
+    # Without D-Bus, systemd only answers root.
+    state = timer.state(f"{name}.timer")
+    is_on = state == "active" if state else (timer.FOLDER / f"timers.target.wants/{name}.timer").exists()
     return {
         "changed": False,
         "name": name,
