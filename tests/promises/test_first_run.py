@@ -72,6 +72,7 @@ def test_a_converged_worker_enters_two_tasks(lab: Lab) -> None:
     assert run.changed == set()
     # As the first host by name, this worker also enters the tasks that run once for all.
     once = [
+        "Note the regular run",
         "Validate the inventory and variables",
         "Group the hosts by their role",
         "Check the files of the applications",
