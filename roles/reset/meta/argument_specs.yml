@@ -23,7 +23,7 @@ argument_specs:
         description:
           - >-
             Remove the state directory on the controller too, with the keys of the CAs and the key that encrypts Secrets. Without this key, backups of etcd are
-            useless. If the folder is kept, the next cluster has the same CAs.
+            useless.
           - Also removes the sealed copies of the folder on etcd hosts.
           - Only possible if all hosts of the cluster are reset.
       reset_remove_snapshots:
