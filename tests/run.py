@@ -4,7 +4,7 @@
 
     make check                     the stages in CHECK, which need neither root nor Go
     make test                      all stages except for those in ON_DEMAND, without the tests that are marked long
-    make proof                     the life of one cluster, the update and killed runs
+    make proof                     the defaults, the life of one cluster, and the update
     make faults                    fault tests: killed runs, lost hosts
     make molecule SCENARIO=ha      a single scenario (tests/run.py --only molecule:ha)
 

@@ -4,7 +4,8 @@
 
 A file is left out while the paths that it names in tests/faults/paths.yml are as they were when it passed. The others
 run in the order of their last pass, oldest first. So the command goes on where it stopped, even after a fix.
-The stages of the life test come first. Their lab is saved after each one, so they go on there too.
+The test of the defaults comes first, and then the stages of the life test. Their lab is saved after each one, so they
+go on there too.
 """
 
 from __future__ import annotations
@@ -28,6 +29,7 @@ from fault_passes import FOLDER, RECORD, Run, git
 CHECKOUT = Path(__file__).resolve().parent.parent
 # With these variables, a file may run on another lab than its own, or only in part.
 OVERRIDES = ("KEEP", "LAB_INVENTORY", "PYTEST_ADDOPTS")
+FIRST = "test_defaults.py"
 SHARED_LAB = re.compile(r'^INVENTORY = SHARED_LAB = "(.+)"$', re.MULTILINE)
 # Tests print their figures, which docs/performance.md quotes.
 OUTPUT = ("--verbose", "--tb=short", "-rA", "--durations=0", "--durations-min=30")
@@ -143,8 +145,11 @@ def run_stages(names: list[str]) -> Iterator[str]:
             saved_stage.destroy()
 
 
-def run_all(stages: list[str], others: list[str]) -> Iterator[str]:
-    """Run the stages and then the other files, and yield the result of each."""
+def run_all(first: list[str], stages: list[str], others: list[str]) -> Iterator[str]:
+    """Run these files in this order, and yield the result of each."""
+    for name in first:
+        print(f"\n--- {name} (the defaults)", flush=True)
+        yield run_file(name, "")
     if stages:
         yield from run_stages(stages)
     results: list[str] = []
@@ -168,9 +173,10 @@ def main() -> int:
     runs = fault_passes.read(CHECKOUT)
     scope = fault_passes.proof(CHECKOUT) if options.proof else fault_passes.files(CHECKOUT)
     names = chosen or [name for name in due(runs) if name in scope]
-    stages, others = stages_for(names), by_lab([name for name in names if name not in fault_passes.stages(CHECKOUT)])
+    first, stages = [FIRST] if FIRST in names else [], stages_for(names)
+    others = by_lab([name for name in names if name not in (FIRST, *fault_passes.stages(CHECKOUT))])
     results, lines, begin = [], [], time.monotonic()
-    for result, name in zip(run_all(stages, others), [*stages, *others], strict=True):
+    for result, name in zip(run_all(first, stages, others), [*first, *stages, *others], strict=True):
         results.append(result)
         lines.append(f"{name:<36}{(time.monotonic() - begin) / 60:4.0f} min  {result}")
         begin = time.monotonic()

@@ -280,6 +280,10 @@ last:
   - ansible-playbook -i inventories/mine site.yml
   - make cluster
 
+# Pages whose blocks a test reads and runs in their order, so that their commands need no entry here.
+followed:
+  docs/production.md: tests/faults/test_defaults.py
+
 # Run by another test, which names the playbook, the target or the subcommand.
 elsewhere:
   tests/faults/test_status.py::test_the_timer_renews_a_certificate:

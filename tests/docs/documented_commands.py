@@ -113,14 +113,15 @@ class Plan:
     values: dict[str, str]
     first: list[Step]
     last: list[Step]
+    followed: dict[str, str]
     elsewhere: dict[str, list[str]]
     never: dict[str, list[str]]
 
     def documented(self) -> dict[str, tuple[str, str]]:
-        """Return the page and the text of each documented command, by its name."""
+        """Return the page and the text of each documented command, by its name. Followed pages are left out."""
         programs = {name for names in self.programs.values() for name in names}
         found: dict[str, tuple[str, str]] = {}
-        for page in PAGES:
+        for page in (page for page in PAGES if page not in self.followed):
             for command in commands((ROOT / page).read_text(encoding="utf-8"), programs):
                 found.setdefault(name_of(command), (page, command))
         return found

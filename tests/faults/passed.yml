@@ -32,7 +32,6 @@ test_machine_2_maintenance.py: {attempts: 1, commit: 9c512c7accdb833facef8bd8fcf
 test_machine_3_hardening.py: {attempts: 1, commit: 9c512c7accdb833facef8bd8fcf4a5de6f627282, content: 87c0b2c76f38e32464d3, minutes: 15}
 test_monitoring.py: {attempts: 1, commit: 1b2c45dd8f350018194879a1f7d868886d143f25, content: ee27593945e0dfc3889b, minutes: 37}
 test_new_component.py: {attempts: 1, commit: 444ed2f9140b8e2554b71b026b87670430889fb8, content: 3ad4d230ea5c8f524bee, minutes: 6}
-test_newcomer.py: {attempts: 2, commit: bffb746747f4e4b789367ee5413ba6de05212672, content: 4bccad2735fbf5404102, minutes: 21}
 test_old_etcd.py: {attempts: 1, commit: 1b2c45dd8f350018194879a1f7d868886d143f25, content: fe5880cd8eb95ffea619, minutes: 2}
 test_own_network.py: {attempts: 1, commit: 997bbec230aed294eb14acf6c3d807f53f9b1021, content: 1abecc71c7d76ee38fbd, minutes: 5}
 test_production_days.py: {attempts: 1, commit: 51124a4506cbc79fd447fbf2440600d67866fc16, content: 54fdf4f34d21a52843c6, minutes: 22}

@@ -23,11 +23,12 @@ groups:
   upgrade: [roles/upgrade, playbooks/upgrade_cluster.yml, plugins/*/upgrade*, plugins/*versions*]
   versions: [plugins/data/catalogue.yml]
 
-# make proof runs the stages of the life test, which name the groups product and life, and these files.
-proof: [test_killed_runs.py, test_update.py]
+# make proof runs these files, and between them the stages of the life test, which name the groups product and life.
+proof: [test_defaults.py, test_update.py]
 
 files:
-  test_killed_runs.py: [product]
+  test_defaults.py:
+    [product, docs/install.md, docs/production.md, docs/examples/demo.yml, tests/faults/internet.py, tests/faults/test_closed_*]
   test_update.py: [product, tests/faults/updates.py, tests/released/releases.py]
 
   test_applications.py: [addresses, edge, roles/kube_applications, roles/local_storage, plugins/*applications*, tests/faults/charts]
@@ -35,7 +36,6 @@ files:
     [keys, roles/awx_setup, plugins/*sealed*, plugins/*/_inputs, plugins/*/job_files.py, plugins/callback/answers.py, tests/faults/awx_jobs.py]
   test_status.py: [checks, playbooks, roles/status, roles/regular_run, plugins/*status*, plugins/*regular_run*, plugins/*/silent_hosts.py]
   test_changes.py: [transaction, control-plane, nodes, versions, plugins/*artifacts*]
-  test_closed_hosts.py: [roles/host, roles/host_firewall, roles/kube_proxy, plugins/*firewall*]
   test_closed_tenants.py: [network, roles/quota, roles/grant_access, roles/etcd_restore, plugins/*quota*, plugins/*tenants*, plugins/*grant*, plugins/*/_access]
   test_closed_policies.py: [network, nodes, versions, plugins/*/pod_start*]
   test_closed_ingress.py: [roles/ingress_controller, roles/ingress_traefik, plugins/module_utils/_ingress, plugins/*/_safeguards/ingress.py, plugins/*/_api]
@@ -63,6 +63,7 @@ files:
   test_installed_collection.py:
     [meta, playbooks/site.yml, roles/cluster, roles/*/meta, roles/*/tasks, tools/collection, docs/roles.md,
      plugins/*artifact*, plugins/*/mirror.py]
+  test_killed_runs.py: [product]
   test_leaving_ingress_nginx.py: [edge, versions, roles/ingress_*, playbooks/*ingress.yml, plugins/*ingress*]
   test_log_shipping.py: [roles/log_shipping]
   # Its subjects reach from wrong inputs to restores.
@@ -74,8 +75,6 @@ files:
   test_machine_3_hardening.py: [hardening, roles/host]
   test_monitoring.py: [versions, roles/*monitoring, roles/kube_metrics, roles/*rules.yml.j2, plugins/*monitoring*, plugins/*metrics*, plugins/data/alerts]
   test_new_component.py: [transaction, playbooks/site.yml, roles/cluster, plugins/data/component.schema.json, tests/unit/greeter.py]
-  test_newcomer.py:
-    [hosts, nodes, versions, meta, plugins/*artifacts*, docs/install.md, docs/examples/demo.yml, tests/faults/internet.py]
   test_old_controller.py: [playbooks, plugins/lookup/_require_versions.py, Makefile, .python-version]
   test_old_etcd.py: [plugins/*etcd*, tests/integration/etcd]
   test_own_network.py: [network, nodes, checks, plugins/*kube_proxy*]
@@ -86,7 +85,8 @@ files:
   test_slow_disk.py: [etcd, checks]
   test_stored_samples.py: [etcd, keys, transaction, plugins/*/_record, plugins/*/formats.py, tools/stored-samples, tools/api_samples.py]
   test_surroundings.py: [transaction, nodes, network, checks, plugins/*/_explain, plugins/*/_api, plugins/*/_procedures, tests/faults/surroundings.py]
-  test_three_hosts.py: [addresses, procedures, roles/api_proxy, roles/ingress_traefik, tests/faults/sick.py, tests/faults/limits.py]
+  test_three_hosts.py:
+    [addresses, procedures, roles/api_proxy, roles/ingress_traefik, roles/kube_proxy, tests/faults/sick.py, tests/faults/limits.py]
   test_twin.py: [backups, roles/twin, roles/compare_clusters, playbooks/*twin.yml, playbooks/compare_clusters.yml, plugins/*twin*]
   test_unusual_hosts.py:
     [transaction, hosts, nodes, network, checks, etcd, backups, roles/kube_metrics, roles/local_storage, plugins/*artifacts*,

@@ -17,7 +17,7 @@ import yaml
 from faults_lab import Lab, api_at, wait_for
 from procedures import said
 
-INVENTORY = "faults-defaults"
+INVENTORY = SHARED_LAB = "faults-defaults"
 KUBECTL = "kubectl --kubeconfig /etc/kubernetes/admin.conf"
 SHOP = "shop.example.org"
 BETWEEN_REQUESTS = 0.2
@@ -25,8 +25,8 @@ BACK = "The change was rolled back, and the previous configuration is running."
 CRASH = {"ingress_traefik_extra_config": {"entryPoints": {"more": {"address": "no-port"}}}}
 
 
-def kubectl(lab, words, host="node1"):
-    return lab.ssh(host, f"{KUBECTL} {words} 2>&1 || true")
+def kubectl(lab, words, host=""):
+    return lab.ssh(host or lab.members("control_plane")[0], f"{KUBECTL} {words} 2>&1 || true")
 
 
 def answer(lab, host, name=SHOP, path="/hostname"):
@@ -64,9 +64,8 @@ def asking(lab):
             print(counts)
 
 
-@pytest.fixture(scope="module", autouse=True)
-def teams(lab):
-    images = api_at(lab, "node1").list_node().items[0].status.images
+def create_teams(lab):
+    images = api_at(lab, lab.members("control_plane")[0]).list_node().items[0].status.images
     image = next(name for entry in images for name in entry.names if "agnhost" in name)
     for namespace, name in (("shop", "web-api"), ("shop-web", "api"), ("shop-web", "pay")):
         kubectl(lab, f"create namespace {namespace}")
@@ -76,23 +75,9 @@ def teams(lab):
     wait_for("the first team's page", lambda: answers(lab, SHOP) == {"web-api"}, 120)
 
 
-def test_the_other_team_gets_neither_the_backend_nor_a_path(lab):
-    create = "-n shop-web create ingress b --rule"
-    assert "another name" in kubectl(lab, f"{create} 'b.example.org/*=api:8080'", "node2")
-    assert "cannot serve" in kubectl(lab, f"{create} '{SHOP}/hostname*=pay:8080'", "node3")
-    assert "created" in kubectl(lab, f"{create} 'b.example.org/*=pay:8080'")
-    wait_for("the second team's page", lambda: answers(lab, "b.example.org") == {"pay"}, 60)
-    assert answers(lab, SHOP) == {"web-api"}
-
-
-def test_two_api_servers_admit_one_of_two_rivals(lab):
-    def create(host, namespace, number):
-        words = f"-n {namespace} create ingress r{number} --rule 'r{number}.example.org/*=own:80'"
-        return "created" in kubectl(lab, f"--server https://{lab.nodes[host].address}:6443 {words}", host)
-
-    with ThreadPoolExecutor(2) as pool:
-        for number in range(5):
-            assert sorted(pool.map(create, ("node2", "node3"), ("shop", "shop-web"), [number] * 2)) == [False, True]
+@pytest.fixture(scope="module", autouse=True)
+def teams(lab):
+    create_teams(lab)
 
 
 def test_plain_http_is_redirected_before_the_kubelets_would_look_by_themselves(lab):
@@ -171,3 +156,7 @@ def test_a_name_that_is_shared_from_before_stops_the_run_until_the_inventory_has
     assert "reserved for others" in kubectl(lab, f"create ingress third --rule '{SHOP}/third*=pay:8080'")
     assert (answers(lab, SHOP), answers(lab, SHOP, "/echo?msg=first")) == ({"pay"}, {"first"})
     assert lab.converge(extra=lines).changed == set()
+
+    # The next file shares the lab.
+    kubectl(lab, "delete namespace shop shop-web")
+    lab.converge(extra={name: []})

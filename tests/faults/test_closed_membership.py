@@ -58,16 +58,20 @@ def works(lab, playbook, *words, **extra):
     return run
 
 
-def answers(lab, host):
+def first(lab):
+    return lab.members("control_plane")[0]
+
+
+def answers_of_api(lab, host):
     """Return what the API says to the certificates of a host."""
-    lines = lab.ssh(host, f"python3 - {lab.nodes['node1'].address}", TRY_ALL).splitlines()
+    lines = lab.ssh(host, f"python3 - {lab.nodes[first(lab)].address}", TRY_ALL).splitlines()
     assert {"kube-proxy.crt", "kube-router.crt"} < {line.split()[0].rpartition("/")[2] for line in lines}, lines
     return {"refused" if REFUSED in line else line.split()[1] for line in lines}
 
 
 def offer_secret(lab, name, *hosts):
     """Create a Secret whose password is its name, and a pod with it for each host."""
-    api = api_at(lab, "node1")
+    api = api_at(lab, first(lab))
     api.create_namespaced_secret("default", {"metadata": {"name": name}, "stringData": {"password": name}})
     for host in hosts:
         spec = pod_spec(api, nodeName=host, volumes=[{"name": "login", "secret": {"secretName": name}}])
@@ -80,11 +84,11 @@ def has_secret(lab, host, name):
 
 
 def nodes(lab):
-    return [node.metadata.name for node in api_at(lab, "node1").list_node().items]
+    return [node.metadata.name for node in api_at(lab, first(lab)).list_node().items]
 
 
 def test_a_worker_that_was_removed_as_lost_gets_nothing_also_after_a_restore(lab, tmp_path):
-    assert answers(lab, "node3") == {"200"}
+    assert answers_of_api(lab, "node3") == {"200"}
     snapshot = save_snapshot(lab, "node1", tmp_path)
     lab.cut_power("node3")
     wait_for("node3 to be NotReady", lambda: not is_ready(api_at(lab, "node1"), "node3"), 120)
@@ -96,19 +100,19 @@ def test_a_worker_that_was_removed_as_lost_gets_nothing_also_after_a_restore(lab
     wait_for("its kubelet to be refused", lambda: REFUSED in lab.ssh("node3", journal, fatal=False), 90)
     offer_secret(lab, "after-removal", "node3", "node2")
     wait_for("the Secret on a member", lambda: has_secret(lab, "node2", "after-removal"), 60)
-    assert (answers(lab, "node3"), answers(lab, "node2")) == ({"refused"}, {"200"})
+    assert (answers_of_api(lab, "node3"), answers_of_api(lab, "node2")) == ({"refused"}, {"200"})
     assert (nodes(lab), has_secret(lab, "node3", "after-removal")) == (["node1", "node2"], False)
     assert lab.ssh("node3", "crictl ps --quiet") == ""
 
     works(with_workers(tmp_path / "two", "node2"), "restore_etcd.yml", etcd_restore_snapshot=str(snapshot))
-    assert (nodes(lab), answers(lab, "node3")) == (["node1", "node2"], {"refused"})
+    assert (nodes(lab), answers_of_api(lab, "node3")) == (["node1", "node2"], {"refused"})
     assert lab.ssh("node3", "crictl ps --quiet") == ""
 
 
 def test_the_inventory_adds_it_again(lab):
     servers = lab.processes(["node1"])["node1", "kube-apiserver.service"]
     works(lab, "site.yml")
-    assert (is_ready(api_at(lab, "node1"), "node3"), answers(lab, "node3")) == (True, {"200"})
+    assert (is_ready(api_at(lab, "node1"), "node3"), answers_of_api(lab, "node3")) == (True, {"200"})
     offer_secret(lab, "after-return", "node3")
     wait_for("the Secret", lambda: has_secret(lab, "node3", "after-return"), 60)
     assert lab.processes(["node1"])["node1", "kube-apiserver.service"] == servers
@@ -117,9 +121,9 @@ def test_the_inventory_adds_it_again(lab):
 
 def test_a_run_with_a_limit_lets_the_api_servers_accept_its_host(lab):
     lab.ssh("node1", "sed -i s/node3/other/ /etc/kubernetes/authorization.yml")
-    wait_for("the refusal", lambda: answers(lab, "node3") == {"refused"}, 90)
+    wait_for("the refusal", lambda: answers_of_api(lab, "node3") == {"refused"}, 90)
     works(lab, "site.yml", "--limit=node3")
-    assert answers(lab, "node3") == {"200"}
+    assert answers_of_api(lab, "node3") == {"200"}
 
 
 def test_a_new_cluster_after_a_reset_refuses_the_former_administrator_and_takes_a_backup(lab, tmp_path):

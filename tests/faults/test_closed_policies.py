@@ -18,7 +18,7 @@ import pytest
 from faults_lab import api_at, containers, wait_for
 from kubernetes import client
 
-INVENTORY = "faults-defaults"
+INVENTORY = SHARED_LAB = "faults-defaults"
 NUMBERS = itertools.count()
 AT_ONCE = 10
 FRIENDS = [{"podSelector": {}}, {"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": "guest"}}}]
@@ -46,8 +46,9 @@ class Pods:
     """Servers, and clients that connect to them."""
 
     def __init__(self, lab):
-        self.api, self.nodes = api_at(lab, "node1"), [*lab.nodes]
-        images = self.api.read_node("node1").status.images
+        self.nodes = lab.members("workers")
+        self.api = api_at(lab, self.nodes[0])
+        images = self.api.read_node(self.nodes[0]).status.images
         self.image = next(name for entry in images for name in entry.names or () if "agnhost" in name)
         for namespace in ("open", "guest", *POLICIES):
             self.api.create_namespace({"metadata": {"name": namespace}})
@@ -58,7 +59,7 @@ class Pods:
         self.services = {namespace: self._serve(namespace) for namespace in ("open", "team")}
 
     def _serve(self, namespace):
-        name = self.create(namespace, "node1", ["serve-hostname", "--port=8080"], restart="Always")
+        name = self.create(namespace, self.nodes[0], ["serve-hostname", "--port=8080"], restart="Always")
         spec = {"selector": {"name": name}, "ports": [{"port": 8080}], "ipFamilyPolicy": "PreferDualStack"}
         service = self.api.create_namespaced_service(namespace, {"metadata": {"name": "server"}, "spec": spec})
         self.wait(namespace, name, "Running")
@@ -118,7 +119,9 @@ class Pods:
 def pods(lab):
     found = Pods(lab)
     wait_for("the Services", lambda: found.connect("open", "open", 6) == {"connected": 6}, 60)
-    return found
+    yield found
+    for namespace in ("open", "guest", *POLICIES):
+        found.api.delete_namespace(namespace)
 
 
 @contextmanager

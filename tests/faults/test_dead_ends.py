@@ -18,7 +18,8 @@ from kubernetes import client
 from plainkube_lab.access import lab_folder
 from urllib3.exceptions import HTTPError
 
-INVENTORY = "faults-defaults"
+# It ends without a healthy cluster, so no file with a later name can share this lab.
+INVENTORY = SHARED_LAB = "faults-defaults"
 BACKUP = "/usr/local/lib/plainkube/etcd-backup"
 # An operator waits for the default deadline. The message is the same.
 IMPATIENT = ("-e", "verify_deadline=8")

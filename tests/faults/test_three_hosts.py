@@ -140,6 +140,35 @@ def test_a_service_says_why_it_is_not_served(lab):
         core.delete_namespaced_service(name, "default")
 
 
+def accepts(place):
+    try:
+        socket.create_connection(place, 3).close()
+    except OSError:
+        return False
+    return True
+
+
+def test_source_ranges_cover_the_address_and_the_node_port(lab):
+    core = api_at(lab, "alpha")
+    echo, near = (core.read_namespaced_service(name, "default").spec.ports[0].node_port for name in ("echo", "near"))
+    places = [(ECHO, 80), *((node.address, echo) for node in lab.nodes.values())]
+
+    def allow(ranges):
+        core.patch_namespaced_service("echo", "default", {"spec": {"loadBalancerSourceRanges": ranges}})
+
+    try:
+        allow(["10.89.98.2/32"])
+        wait_for("the end of its access", lambda: not any(map(accepts, places)), 30)
+        lab.each([*lab.nodes], "nft delete table inet plainkube_source_ranges")
+        wait_for("the rules again", lambda: not any(map(accepts, places)), 30)
+        assert accepts((lab.nodes["gamma"].address, near))
+        allow([f"{CLIENT}/32"])
+        wait_for("the allowed client", lambda: all(map(accepts, places)), 60)
+    finally:
+        allow(None)
+    settled(lab)
+
+
 def test_an_address_in_use_or_outside_the_network_is_refused(lab):
     run = lab.site(extra={"plainkube_api_address": CLIENT, "plainkube_ingress_address": "192.0.2.7"})
     assert (run.code != 0, run.changed) == (True, set())

@@ -11,7 +11,7 @@ import re
 import subprocess
 from pathlib import Path
 
-from documented_commands import PLACEHOLDER, ROOT, commands, load, subject
+from documented_commands import PLACEHOLDER, ROOT, commands, load, printed, subject
 
 PLAN = load()
 DOCUMENTED = PLAN.documented()
@@ -86,6 +86,16 @@ def test_tests_that_run_commands_exist_and_name_what_they_run() -> None:
             faults.append(f"{test} does not exist")
         faults += [f"{path} does not run it: {name}" for name in names if subject(name) not in text]
     assert faults == []
+
+
+def test_the_test_of_a_followed_page_knows_each_of_its_blocks() -> None:
+    for page, test in PLAN.followed.items():
+        text = (ROOT / test).read_text(encoding="utf-8")
+        assert f'"{page}"' in text
+        for language in ("sh", "yaml"):
+            # Such as FIRST, SECOND = printed(PAGE, "sh")
+            [names] = re.findall(rf'(?m)^([\w, ]+) = printed\(\w+, "{language}"\)$', text)
+            assert len(names.split(",")) == len(printed(page, language)), f"{test} must follow the blocks of {page}"
 
 
 def test_at_most_one_command_in_ten_is_never_run() -> None:

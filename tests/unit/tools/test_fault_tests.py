@@ -275,6 +275,7 @@ def test_a_saved_lab_only_counts_for_the_code_that_made_it(life, changed, ran):
     assert life.run("--proof") == (0, ran)
 
 
-def test_a_stage_never_runs_without_those_before_it(life):
-    assert life.run(TWO) == (0, [ONE, TWO])
+def test_a_stage_follows_the_defaults_and_never_runs_without_the_stages_before_it(life):
+    life.commit(defaults="assert not os.path.exists('.cache/lab')")
+    assert life.run(TWO, "test_defaults.py") == (0, ["test_defaults.py", ONE, TWO])
     assert life.run(THREE) == (0, [THREE])
