@@ -46,7 +46,7 @@ UNITS = [
     "node-routes.service",
 ]
 KUBERNETES = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubectl", "kubelet", "kube-proxy"]
-# Run all cases, including those that differ only in timing or host. By default, only a few of each kind run.
+# Also run the cases with the marker long.
 ALL = os.environ.get("FAULTS") == "all"
 # Timeout in seconds for a run of site.yml, long enough for a busy machine.
 RUN_AT_MOST = 3600

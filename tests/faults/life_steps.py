@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Steps that the life test and the test of two edge hosts both take."""
+"""The longest steps of the life test and of the test of two edge hosts."""
 
 from __future__ import annotations
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import hashlib
 import io
+import json
 import shutil
 import subprocess
 import tarfile
@@ -22,6 +23,7 @@ from faults_lab import KUBERNETES, NO_FLAGS, Lab, api_at, containers, fetch_kube
 from kubernetes import client
 from plainkube_lab.system import cache_folder
 
+INVENTORY = SHARED_LAB = "faults"
 CONTAINERD = "containerd"
 # Same minor version as the cluster runs, so that validation accepts them as patch releases.
 CRASHES, SILENT = "2.3.998", "2.3.999"
@@ -52,6 +54,18 @@ def releases() -> Iterator[dict[str, Any]]:
     yield {"plainkube_artifact_checksums": {CONTAINERD: sums}}
     for version in PROGRAMS:
         shutil.rmtree(folder / version)
+
+
+def test_a_lookup_that_changes_for_one_host_is_found_and_applied_there(lab, tmp_path):
+    value = tmp_path / "pods"
+    variables = {"node_maximum_pods": f"{{{{ lookup('ansible.builtin.file', '{value}') | int }}}}"}
+    (tmp_path / "hosts.yml").write_text(json.dumps({"all": {"hosts": {lab.worker: variables}}}))
+    for pods, words in (("100", ["--check"]), ("100", []), ("110", [])):
+        value.write_text(pods)
+        run = lab.converge(*words, "-i", str(tmp_path / "hosts.yml"))
+        task = "Apply the phase nodes"
+        assert run.changed_tasks(lab.worker) == [f"plainkube.cluster.cluster : {task}"]
+        assert [host for host in lab.nodes if task in run.entered_tasks(host)] == [lab.worker]
 
 
 # Mistake -> the variables that cause it, the unit that fails, and the expected error text.

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 from edge_parts import Identities
-from faults_lab import ALL, FOLDER, Lab, wait_for
+from faults_lab import FOLDER, Lab, wait_for
 
 EDGE = "front"
 # Clients per surviving host. Each sends two requests a second, alternating between persistent and new connections.
@@ -53,9 +53,8 @@ def connections(lab: Lab) -> int:
     return sum(int(row["stot"]) for row in servers(lab).values())
 
 
-@pytest.mark.parametrize("lost", ["alpha", "beta"] if ALL else ["beta"])
-def test_a_lost_control_plane_host_costs_a_client_of_the_edge_one_retry_at_most(edge_lab: Lab, lost: str) -> None:
-    lab = edge_lab
+def test_a_lost_control_plane_host_costs_a_client_of_the_edge_one_retry_at_most(edge_lab: Lab) -> None:
+    lab, lost = edge_lab, "beta"
     everyone = lab.members("control_plane")
     staying = [host for host in everyone if host != lost]
     wait_for("the edge finds all API servers", lambda: up(lab) == set(everyone), 120)

@@ -93,11 +93,9 @@ def test_two_members_without_data_found_no_cluster_while_the_third_restarts(memb
     assert members.value("gamma") == VALUE
 
 
-@pytest.mark.parametrize("hosts", [["beta"], ["alpha", "beta", "gamma"]])
-def test_another_data_folder_is_refused_while_the_data_is_in_the_old_one(members: Members, hosts: list[str]) -> None:
-    wanted = "{{ '/srv/etcd' if inventory_hostname in " + str(hosts) + " else '" + DATA + "' }}"
-    said = members.refused(etcd_data_dir=wanted)
-    for host in hosts:
+def test_another_data_folder_is_refused_while_the_data_is_in_the_old_one(members: Members) -> None:
+    said = members.refused(etcd_data_dir="/srv/etcd")
+    for host in members.nodes:
         assert f"{host}: etcd_data_dir is /srv/etcd, but the data of this etcd member is in {DATA}" in said
     before = members.processes()
     run = play(members, "replace_etcd_member.yml", member="beta", etcd_data_dir="/srv/etcd")

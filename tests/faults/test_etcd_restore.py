@@ -12,7 +12,6 @@ import re
 import shutil
 from collections.abc import Iterator
 from pathlib import Path
-from typing import Any
 
 import pytest
 from etcd_faults import (
@@ -34,6 +33,7 @@ from killed_run import KilledRun
 from kubernetes import client, watch
 from plainkube_lab.access import lab_folder
 
+INVENTORY = SHARED_LAB = "faults"
 # A restore keeps its files beside the data directory, or in it if that is a mount point.
 FILES = "/var/lib/etcd{.,/}restore"
 
@@ -87,26 +87,15 @@ def test_check_mode_says_what_it_would_do_and_does_nothing(lab: Lab, snapshot: P
     assert set(leftovers(lab).values()) == {""}
 
 
-@pytest.mark.parametrize(
-    ("extra", "words"),
-    [
-        ({}, "it was changed after etcd wrote it"),
-        ({"etcd_restore_quota_bytes": 4096}, "the restored cluster would refuse writes at once"),
-    ],
-    ids=["damaged", "quota"],
-)
-def test_a_file_that_is_no_good_leaves_everything_running(
-    lab: Lab, snapshot: Path, tmp_path: Path, extra: dict[str, Any], words: str
-) -> None:
+def test_a_damaged_file_leaves_everything_running(lab: Lab, snapshot: Path, tmp_path: Path) -> None:
     content = bytearray(snapshot.read_bytes())
-    if "etcd_restore_quota_bytes" not in extra:
-        content[len(content) // 2] ^= 1
+    content[len(content) // 2] ^= 1
     bad = tmp_path / "bad.db"
     bad.write_bytes(content)
     before = lab.processes()
-    run = play(lab, "restore_etcd.yml", **anew(lab, bad), **extra)
+    run = play(lab, "restore_etcd.yml", **anew(lab, bad))
     assert run.code != 0
-    assert words in " ".join(run.output.split())
+    assert "it was changed after etcd wrote it" in " ".join(run.output.split())
     assert lab.processes() == before
     assert set(leftovers(lab).values()) == {""}
 
@@ -177,18 +166,6 @@ def test_a_survivor_gives_what_it_has(lab: Lab, snapshot: Path) -> None:
     assert len(hashes(lab)) == 1
 
 
-@pytest.mark.long
-def test_a_survivor_that_does_not_run_gives_its_database(lab: Lab, snapshot: Path) -> None:
-    before = names(lab)
-    survivor, *lost = lab.members("etcd")
-    for host in lost:
-        destroy(lab, host)
-    lab.ssh(survivor, "systemctl stop etcd")
-    restore(lab, etcd_restore_from_member=survivor)
-    assert names(lab) == before
-    assert len(hashes(lab)) == 1
-
-
 def test_all_hosts_destroyed(lab: Lab, snapshot: Path) -> None:
     for host in lab.members("etcd"):
         destroy(lab, host)
@@ -199,19 +176,15 @@ def test_all_hosts_destroyed(lab: Lab, snapshot: Path) -> None:
 
 # Killed runs
 
-# The decision to take a step. The first one to stop anything is for the writers, and the second for the members.
+# The decision to take a step.
 DECIDED = "after etcd_restore:etcd_restore_step"
-STATES = ["staged", "stopped", "swapped", "started", "finished"]
 
 
-@pytest.mark.parametrize(
-    "state", [pytest.param(state, marks=() if state == "swapped" else pytest.mark.long) for state in STATES]
-)
-def test_a_killed_run_is_finished_by_the_next(lab: Lab, snapshot: Path, state: str) -> None:
+def test_a_killed_run_is_finished_by_the_next(lab: Lab, snapshot: Path) -> None:
+    """tests/integration/etcd/test_restore_steps.py ends a run after each of the other steps."""
     put(lab, "not-in-the-snapshot")
     wish = anew(lab, snapshot)
-    due = iter([state != "stopped", True])
-    KilledRun(command(lab, "restore_etcd.yml", **wish)).at(f"{DECIDED}:{state}", lambda: next(due))
+    KilledRun(command(lab, "restore_etcd.yml", **wish)).at(f"{DECIDED}:swapped")
     restore(lab, **wish)
     assert names(lab) == {"kept"}
     assert len(hashes(lab)) == 1

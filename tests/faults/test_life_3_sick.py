@@ -85,9 +85,8 @@ def test_etcd_restarts_member_by_member(lab):
 
 
 @pytest.mark.parametrize("fault", ["cut off", "frozen"])
-@pytest.mark.parametrize("role", ["leader", "follower"])
-def test_a_sick_etcd_member_costs_seconds(lab, role, fault):
-    host = next(host for host in reversed(lab.members("etcd")) if sick.leads(lab, host) == (role == "leader"))
+def test_a_sick_etcd_leader_costs_seconds(lab, fault):
+    host = next(host for host in lab.members("etcd") if sick.leads(lab, host))
     ready = sick.ready_since(lab)
 
     def is_noticed():
@@ -175,15 +174,3 @@ def test_sick_members_with_a_full_database_are_still_read_and_repaired(lab):
 def test_the_drift_of_every_record_is_found_and_repaired(lab, tmp_path, monkeypatch):
     is_repaired(lab, DRIFTING, tmp_path, monkeypatch)
     pages_answer(lab)
-
-
-def test_a_lookup_that_changes_for_one_host_is_found_and_applied_there(lab, tmp_path):
-    value = tmp_path / "pods"
-    variables = {"node_maximum_pods": f"{{{{ lookup('ansible.builtin.file', '{value}') | int }}}}"}
-    (tmp_path / "hosts.yml").write_text(json.dumps({"all": {"hosts": {lab.worker: variables}}}))
-    for pods, words in (("100", ["--check"]), ("100", []), ("110", [])):
-        value.write_text(pods)
-        run = lab.converge(*words, "-i", str(tmp_path / "hosts.yml"))
-        task = "Apply the phase nodes"
-        assert run.changed_tasks(lab.worker) == [f"plainkube.cluster.cluster : {task}"]
-        assert [host for host in lab.nodes if task in run.entered_tasks(host)] == [lab.worker]

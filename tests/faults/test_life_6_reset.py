@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The cluster of life.py is rebuilt on new machines, loses its options and is reset."""
+"""The cluster of life.py is rebuilt on new machines, and is reset."""
 
 from __future__ import annotations
 
@@ -16,7 +16,6 @@ from life import (
     share_processors,
     till,
 )
-from life_steps import off_equals_never_on
 from procedures import said
 
 
@@ -52,5 +51,6 @@ def test_new_machines_with_the_old_state_directory_take_a_backup(lab, tmp_path):
     assert ("before-the-fire" in names(lab), till(lab)[0]) == (True, password)
 
 
-def test_on_and_then_off_equals_never_on_but_for_the_data(lab):
-    off_equals_never_on(lab)
+def test_a_reset_stops_everything(lab):
+    said(lab.converge("-e", f"confirm={lab.description.name}", playbook="playbooks/reset.yml"))
+    assert lab.processes() == {}

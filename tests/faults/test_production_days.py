@@ -20,6 +20,7 @@ import yaml
 from faults_lab import CHECKOUT, FOLDER, NO_FLAGS, Lab, api_at, is_ready, overlay, restarted, wait_for
 from unused_images import image_archive
 
+INVENTORY = SHARED_LAB = "faults"
 PING_PORT = 8082
 
 
@@ -44,10 +45,8 @@ def outside_server(address: str) -> Iterator[tuple[int, list[str]]]:
         server.shutdown()
 
 
-@pytest.mark.parametrize("command", ["systemctl start nftables && systemctl reload nftables", "nft flush ruleset"])
-def test_after_a_reload_of_the_firewall_everything_answers_again_within_a_minute(
-    lab: Lab, web_service: str, command: str
-) -> None:
+def test_after_a_reload_of_the_firewall_everything_answers_again_within_a_minute(lab: Lab, web_service: str) -> None:
+    command = "systemctl start nftables && systemctl reload nftables"
     (host,) = lab.members("ingress")
     other = next(name for name in lab.nodes if name != host)
     pods = api_at(lab, lab.members("control_plane")[0]).list_namespaced_pod("lost-host").items

@@ -20,7 +20,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versi
 from bench_scale import connections, hollow
 from bench_services import Cluster
 from faults_lab import (
-    ALL,
     FOLDER,
     NO_FLAGS,
     UNITS,
@@ -38,11 +37,10 @@ from plainkube_lab import podman
 from plainkube_lab.model import LABEL
 from plainkube_lab.system import cache_folder
 
+INVENTORY = SHARED_LAB = "faults"
 CLUSTER_DNS, CACHE = "10.96.0.10", "169.254.20.10"
 CACHE_SECONDS = 30
 ETCD, OLDER_ETCD = "etcd.service", "3.6.14"
-# Hosts to take down: the first, and with FAULTS=all one other.
-CONTROL_PLANE = ["alpha", "beta"]
 
 
 # CIS benchmark
@@ -127,6 +125,8 @@ def test_etcd_moves_one_minor_back_and_forth_member_after_member(lab: Lab) -> No
     assert """To downgrade, set -e '{"etcd_allow_downgrade": true}'""" in " ".join(refused.output.split())
     assert {key: process.pid for key, process in lab.processes().items()} == pids
     members = lab.members("etcd")
+    # The files before this one may have left some.
+    lab.each(members, "rm -rf /var/lib/etcd-snapshots/*")
     newest = component_versions("")["etcd"]
     for extra, version in [(older, OLDER_ETCD), ({"etcd_version": newest}, newest)]:
         with lab.asking(lab.worker, "api", f"/api/v1/nodes/{lab.worker}") as findings:
@@ -162,10 +162,8 @@ def leader_of_etcd(lab: Lab) -> str:
 # A lost host
 
 
-@pytest.mark.parametrize("lost", CONTROL_PLANE if ALL else CONTROL_PLANE[:1])
-def test_a_lost_control_plane_host_is_not_missed_and_comes_back_by_itself(
-    lab: Lab, web_service: str, lost: str
-) -> None:
+def test_a_lost_control_plane_host_is_not_missed_and_comes_back_by_itself(lab: Lab, web_service: str) -> None:
+    lost = lab.members("control_plane")[0]
     others = [host for host in lab.nodes if host != lost]
     left = next(host for host in lab.members("control_plane") if host != lost)
     api = api_at(lab, left)

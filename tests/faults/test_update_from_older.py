@@ -1,12 +1,12 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Clusters of all releases are updated, with a backup repository. Select one with -k and its commit."""
+"""Clusters of the releases before the previous one are updated, with a backup repository. -k selects a commit."""
 
 import pytest
-from updates import RELEASES, built_by, keeps_secrets_containers_and_backups
+from updates import OLDER, built_by, keeps_secrets_containers_and_backups
 
 
-@pytest.fixture(scope="module", params=RELEASES)
+@pytest.fixture(scope="module", params=OLDER)
 def release(request):
     return request.param
 

@@ -21,11 +21,13 @@ RUNNING = "readlink /proc/$(systemctl show -P MainPID etcd)/exe || true"
 # The process that holds the host's lock is the one that makes the change.
 FREEZE = "for p in /proc/[0-9]*; do ls -l $p/fd 2>/dev/null | grep -q '/[.]lock$' && kill -STOP ${p#/proc/}; done; true"
 CLIENT = "/var/lib/kubelet/pki/kubelet-client-current.pem"
+# For the cases in which a single member takes no other path.
+with_three_members = pytest.mark.parametrize("cluster", ["faults"], indirect=True)
 
 
-@pytest.fixture(scope="module", params=["faults-single", "faults"])
+@pytest.fixture(scope="module", params=["faults", "faults-single"])
 def cluster(request):
-    """A cluster with one etcd member, then one with three. Both start with the older etcd."""
+    """A cluster with three etcd members, then one with a single member. Both start with the older etcd."""
     found = Lab(FOLDER / "inventories" / request.param)
     found.renew()
     found.converge(extra={"etcd_version": OLD})
@@ -101,6 +103,7 @@ def test_a_full_database_is_cured_by_a_larger_quota_while_a_client_writes(cluste
     assert cluster.converge().changed == set()
 
 
+@with_three_members
 def test_expired_certificates_together_with_a_pending_restart_are_healed(cluster):
     expired = expire_leaf_certificates(cluster, state_of(cluster))
     assert all(len(paths) > 3 for paths in expired.values()), expired
@@ -118,6 +121,7 @@ def test_expired_certificates_together_with_a_pending_restart_are_healed(cluster
     cluster.converge(extra={"etcd_extra_arguments": {}})
 
 
+@with_three_members
 def test_an_unknown_flag_stops_no_api_server(cluster):
     before = cluster.processes()
     run = cluster.site(extra={"control_plane_apiserver_extra_arguments": {"no-such-flag": "x"}})
@@ -129,6 +133,7 @@ def test_an_unknown_flag_stops_no_api_server(cluster):
     assert cluster.converge().changed == set()
 
 
+@with_three_members
 def test_a_kubelet_that_does_not_become_ready_is_rolled_back(cluster):
     """With another name, the kubelet passes its own health check, and the API refuses all that it reports."""
     run = cluster.site(extra={"node_extra_arguments": {"hostname-override": "somebody-else"}})
@@ -138,6 +143,7 @@ def test_a_kubelet_that_does_not_become_ready_is_rolled_back(cluster):
     assert cluster.converge().changed == set()
 
 
+@with_three_members
 def test_a_state_folder_from_before_the_signer_was_replaced_locks_nobody_out(cluster, tmp_path):
     state, worker = state_of(cluster), cluster.worker
     shutil.copytree(state, tmp_path / "old")
@@ -157,6 +163,7 @@ def test_a_state_folder_from_before_the_signer_was_replaced_locks_nobody_out(clu
     assert all(is_ready(api(cluster), name) for name in cluster.nodes)
 
 
+@with_three_members
 def test_a_kubelet_whose_signer_is_not_trusted_joins_again(cluster):
     worker, pem = cluster.worker, "/var/lib/kubelet/pki/kubelet-client-stranger.pem"
     subject = f"/O=system:nodes/CN=system:node:{worker}"

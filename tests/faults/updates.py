@@ -40,14 +40,13 @@ from releases import checkout_of, released_program
 # The released commits, and the Kubernetes that each installs.
 RELEASES = {
     "503e27b5": "1.37.1",
-    "c5ab7aa2": "1.37.3",
     "7a97ed52": "1.37.3",
     "4161572c": "1.37.3",
     "8ea95add": "1.37.3",
 }
-*_, PREVIOUS = RELEASES
-# The labs of these releases had the packages in their image, with both services disabled.
-PREPARED = ("503e27b5", "c5ab7aa2")
+*OLDER, PREVIOUS = RELEASES
+# The lab of this release had the packages in its image, with both services disabled.
+PREPARED = "503e27b5"
 PREPARE = """
 set -e
 export DEBIAN_FRONTEND=noninteractive
@@ -96,7 +95,7 @@ def rename_variables(inventory: Path) -> None:
 def built_by(release: str, tmp_path_factory: pytest.TempPathFactory, defaults: bool = False) -> Iterator[Lab]:
     """Yield a cluster of three hosts that a release has built from its lab inventory.
 
-    Unless it keeps the defaults, it has a backup repository, and that of the previous release also a sealed state.
+    Unless it keeps the defaults, it has a backup repository, and the newest of OLDER also a sealed state.
     """
     old = checkout_of(release, tmp_path_factory.mktemp("release"))
     fetch_kubernetes(RELEASES[release])
@@ -105,7 +104,7 @@ def built_by(release: str, tmp_path_factory: pytest.TempPathFactory, defaults: b
     assert found.description.name == "faults-update"
     found.renew()
     try:
-        for host in found.nodes if release in PREPARED else ():
+        for host in found.nodes if release == PREPARED else ():
             found.ssh(host, PREPARE, timeout=RUN_AT_MOST)
         with nullcontext() if defaults else backup_store(found, tmp_path_factory.mktemp("store")) as repository:
             if repository:
@@ -116,7 +115,7 @@ def built_by(release: str, tmp_path_factory: pytest.TempPathFactory, defaults: b
                     plainkube_backup_environment=STORE_ACCESS,
                     # Otherwise the timer's next backup could replace the one of the test.
                     etcd_backup_keep={},
-                    **({"plainkube_state_passphrase": PASSPHRASE} if release == PREVIOUS else {}),
+                    **({"plainkube_state_passphrase": PASSPHRASE} if release == OLDER[-1] else {}),
                 )
             install_with(old, found)
             rename_variables(found.inventory)

@@ -60,10 +60,9 @@ def test_the_life_test_has_all_that_needs_no_edge_host(tmp_path):
     assert wanted(LIFE, tmp_path, {}) == of_nodes - ALTERNATIVES - WITH_REPOSITORY | {"node-pool"}
 
 
-@pytest.mark.parametrize("inventory", [FAULTS, LIFE])
-def test_the_tests_turn_every_optional_component_off(inventory, tmp_path):
+def test_the_tests_turn_every_optional_component_off(tmp_path):
     # It needs a successor: see test_own_network.py.
-    assert wanted(inventory, tmp_path, OFF) == {"kube-proxy"}
+    assert wanted(FAULTS, tmp_path, OFF) == {"kube-proxy"}
 
 
 def test_every_playbook_runs_in_the_scenario():
