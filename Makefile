@@ -97,7 +97,7 @@ molecule: dev ## Run a molecule scenario on its own hosts: SCENARIO=default, ha,
 	@$(VENV)/python tests/run.py --only molecule:$(or $(SCENARIO),default)
 
 .PHONY: proof
-proof: dev ## Prove the code for a release: the life of one cluster, the update and killed runs. It goes on where it stopped
+proof: dev ## Prove the code for a release: the manual with the defaults, the life of one cluster, and the update. It goes on where it stopped
 	@$(VENV)/python tests/run.py --only proof
 
 .PHONY: faults

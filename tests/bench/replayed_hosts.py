@@ -131,7 +131,7 @@ class Host:
             "guard.confirm": lambda _component, _run: guard.CONFIRMED,
             "sealed_copies.newest": lambda _folder: {"name": "", **self.sealed},
             "sealed_copies.store": self._store_sealed,
-            "condition.inspect": lambda *_schedule: {"fault": "", "lacks_keys": False},
+            "condition.inspect": lambda *_schedule: {"fault": "", "is_outdated": False},
             "condition.newest_local": dict,
             "replaced_units.retire": lambda _items: None,
             "restarts.all_pass": lambda _definitions: False,

@@ -57,15 +57,26 @@ def fault_of_host(calendar: str, hours: float, path: str = CONFIGURATION) -> str
 
 
 def inspect(calendar: str, hours: float, path: str = CONFIGURATION) -> dict[str, Any]:
-    """Return the fault, and whether the last backup lacks the present keys. A dry run may find no configuration."""
+    """Return the fault, and whether the last backup was taken with other keys or settings, such as another repository.
+
+    A dry run may find no configuration.
+    """
     if not Path(path).exists():
-        return {"fault": "", "lacks_keys": False}
+        return {"fault": "", "is_outdated": False}
     configuration = load_configuration(path)
     record, keys = read_record(configuration, "backup"), newest_keys(configuration)
+    lacks_keys = keys is not None and keys.stem != record.snapshot.get("sealed")
+    is_changed = any(file.stat().st_mtime > record.last_run for file in _settings_of(configuration, path))
     return {
         "fault": fault(record, calendar, hours, time.time()),
-        "lacks_keys": keys is not None and keys.stem != record.snapshot.get("sealed"),
+        "is_outdated": lacks_keys or is_changed,
     }
+
+
+def _settings_of(configuration: plan.Configuration, path: str) -> list[Path]:
+    """Return the files that say where backups go, and how."""
+    access = (configuration.environment_file, configuration.password_file, configuration.sftp_key)
+    return [Path(name) for name in (path, *access, configuration.sftp_known_hosts) if name and Path(name).exists()]
 
 
 def back_up(*options: str) -> dict[str, Any]:

@@ -30,10 +30,10 @@ from .._run.steps import PathName, Result
 
 
 def ensure(task: Task, *, calendar: str, hours: int) -> Result:
-    """Take a backup if the host's last one is missing, has failed, is old or lacks the keys. Warn if that fails."""
+    """Take a backup if the host's last one is missing, has failed, or is old or outdated. Warn if that fails."""
     [found] = task.call(partial(condition.inspect, calendar, hours))
     fault, result = found["fault"], {"changed": False}
-    if not task.check_mode and (fault or found["lacks_keys"]):
+    if not task.check_mode and (fault or found["is_outdated"]):
         [done] = task.call(partial(condition.back_up))
         fault, result = "" if done["ok"] else done["said"], {"changed": done["stored"], "said": done["said"]}
     advice = "Fix that, and run plainkube.cluster.backup_etcd."

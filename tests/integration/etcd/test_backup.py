@@ -198,13 +198,15 @@ def test_backups_on_demand_stay_and_each_has_the_newest_keys(host, servers, loca
         (number > 0, str(number)) for number in range(4)
     ]
     path = str(host.configure())
-    assert condition.inspect("hourly", 3, path) == {"fault": "", "lacks_keys": False}
+    assert condition.inspect("hourly", 3, path)["is_outdated"]
+    host.good("backup")
+    assert condition.inspect("hourly", 3, path) == {"fault": "", "is_outdated": False}
     found = (
         condition.newest_local(path)["sealed-state"] if local else condition.keys_in_repository("newest", path)["keys"]
     )
     assert found == "keys 3"
     (tmp_path / "sealed/000004-digest.vault").write_text("keys 4")
-    assert condition.inspect("hourly", 3, path)["lacks_keys"]
+    assert condition.inspect("hourly", 3, path)["is_outdated"]
 
 
 def test_a_clock_that_was_ahead_costs_no_snapshot(host: Host, servers: EtcdServers) -> None:
