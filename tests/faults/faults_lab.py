@@ -11,6 +11,7 @@ import os
 import re
 import shlex
 import shutil
+import signal
 import subprocess
 import sys
 import time
@@ -24,7 +25,7 @@ from typing import Any
 import pytest
 import yaml
 from kubernetes import client, config
-from plainkube_lab import podman
+from plainkube_lab import machines, podman
 from plainkube_lab.access import lab_folder, ssh_command
 from plainkube_lab.cli import read_inventory
 from plainkube_lab.model import Node
@@ -241,7 +242,12 @@ class Lab:
 
     def cut_power(self, host: str) -> None:
         """Kill a host to simulate a power failure."""
-        podman.podman("kill", self.nodes[host].container)
+        node = self.nodes[host]
+        if node.kind == "container":
+            podman.podman("kill", node.container)
+        else:
+            os.kill(machines.running_pid(machines.machine_folder(node)), signal.SIGKILL)
+            machines.wait_until_stopped(node, 30)
 
     def start_node(self, host: str) -> None:
         """Start a host without waiting for it to boot."""

@@ -28,7 +28,8 @@ proof: [test_defaults.py, test_update.py]
 
 files:
   test_defaults.py:
-    [product, docs/install.md, docs/production.md, docs/examples/demo.yml, tests/faults/internet.py, tests/faults/test_closed_*]
+    [product, docs/install.md, docs/production.md, docs/examples/demo.yml, tests/faults/internet.py, tests/faults/five_steps.py,
+     tests/faults/test_closed_*]
   test_update.py: [product, tests/faults/updates.py, tests/released/releases.py]
 
   test_applications.py: [addresses, edge, roles/kube_applications, roles/local_storage, plugins/*applications*, tests/faults/charts]
@@ -94,6 +95,7 @@ files:
   test_update_from_older.py: [transaction, etcd, keys, plugins/data/renamed.yml, plugins/*/_record, tests/faults/updates.py]
   test_upgrade.py: [upgrade, procedures, control-plane, nodes, versions]
   test_upgrade_single_host.py: [upgrade, procedures, control-plane, nodes, versions]
+  test_virtual_machine.py: [product, tests/faults/five_steps.py, tests/faults/manifests/limited.yml]
   test_volumes.py:
     [backups, procedures, roles/local_volumes, roles/local_storage, roles/twin, playbooks/*volume*, plugins/*volume*, plugins/*twin*,
      tests/faults/database.py, tests/faults/manifests]

@@ -3,51 +3,39 @@
 """The first stage of the proof: docs/install.md as printed, those whom the defaults stop, and docs/production.md.
 
 The tests run in order, in an empty directory and without a mirror. The page's hosts are containers with other
-addresses, and with the settings that they need for a shared kernel. The installed commit has other checksums and
-digests in its catalogue, since the mirror's files may have been built here.
+addresses, and with the settings that they need for a shared kernel.
 """
 
 from __future__ import annotations
 
 import json
-import os
 import shlex
 import shutil
-import subprocess
-import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 
 import pytest
 import yaml
 from all_options import shows_demo
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import entries, load
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._status.production import NEEDS
-from api_servers import artifacts
 from documented_commands import printed
 from etcd_faults import backup_store
-from faults_lab import CHECKOUT, FOLDER, Lab, api_at, fetch_kubernetes, fill_mirror, is_ready, run_command, wait_for
-from internet import LAYERS_OF_HUB, LAYERS_OF_KUBERNETES, serving
-from plainkube_lab.access import installing, lab_folder
+from faults_lab import CHECKOUT, FOLDER, Lab, api_at, fetch_kubernetes, fill_mirror, is_ready, wait_for
+from five_steps import DRY_RUN, EXAMPLE_NETWORK, KUBERNETES, RUN, USE, apply_demo, newcomer
+from internet import LAYERS_OF_HUB, LAYERS_OF_KUBERNETES
+from plainkube_lab.access import installing
 from test_closed_ingress import SHOP, answers, create_teams, kubectl
 from test_closed_membership import REFUSED, answers_of_api, has_secret, nodes, offer_secret
 from test_closed_policies import Pods
 
-INSTALLATION, PRODUCTION = "docs/install.md", "docs/production.md"
-INSTALL, CREATE, USE, *_IN_A_CHECKOUT = printed(INSTALLATION, "sh")
-DRY_RUN, RUN = CREATE.splitlines()
+PRODUCTION = "docs/production.md"
 VAULT, APPLY, SCHEDULE, STATUS = printed(PRODUCTION, "sh")
 SETTINGS, MONITORING_HOST = printed(PRODUCTION, "yaml")
 
 NODES, FOURTH = ["node-1", "node-2", "node-3"], "node-4"
-KUBERNETES = entries(load())["kubectl"]["versions"][0]
-EXAMPLE_NETWORK, NETWORK = "192.0.2.", "10.89.69."
+NETWORK = "10.89.69."
 # The lab's bridge, which is also the controller's address.
 INTERNET = f"{NETWORK}1"
-USER = "useradd --create-home ops && echo 'ops ALL=(ALL) NOPASSWD: ALL' > /etc/sudoers.d/ops && usermod -p '*' ops"
-# The package ca-certificates picks it up, once a run has installed that.
-TRUST = "install -D -m 0644 /dev/stdin /usr/local/share/ca-certificates/internet.crt"
 S3_SECRET = "typed-at-the-prompt"
 # Prints the places that accept a connection, of those in its arguments.
 SCAN = """
@@ -75,66 +63,12 @@ def lab():
 
 
 @pytest.fixture(scope="module")
-def internet(lab, tmp_path_factory):
-    with serving(INTERNET, tmp_path_factory.mktemp("internet")) as server:
-        lab.each([*lab.nodes], f"! dpkg --status ca-certificates && {USER}")
-        lab.each([*lab.nodes], TRUST, text=server.certificate.read_text())
-        lab.each([*lab.nodes], "cat >> /etc/hosts", text=server.hosts_line)
-        yield server
-
-
-@pytest.fixture(scope="module")
-def source(internet, tmp_path_factory):
-    clone = tmp_path_factory.mktemp("clone")
-    subprocess.run(["git", "clone", "--quiet", CHECKOUT, clone], check=True)
-    (clone / "plugins/data/catalogue.yml").write_text(yaml.safe_dump(internet.catalogue, sort_keys=False))
-    author = ["-c", "user.name=Tests", "-c", "user.email=tests@example.org", "-c", "commit.gpgSign=false"]
-    subprocess.run(["git", *author, "commit", "--quiet", "--all", "--message=Pin"], cwd=clone, check=True)
-    return f"git+file://{clone}"
-
-
-@pytest.fixture(scope="module")
-def mine(tmp_path_factory):
-    """The directory of the inventory in the user's project."""
-    return tmp_path_factory.mktemp("project") / "inventories/mine"
-
-
-@pytest.fixture(scope="module")
-def typed(lab, internet, source, mine, tmp_path_factory):
-    """Follow the first three steps. Return a function that runs further commands in the project's directory."""
-    home, project = tmp_path_factory.mktemp("home"), mine.parents[1]
-    (home / "bin").mkdir()
-    subprocess.run(["install", artifacts({"kubectl": KUBERNETES})["kubectl"], home / "bin"], check=True)
-    for name, path, more in (
-        ("hosts", "/etc/hosts", internet.hosts_line),
-        ("trusted.crt", "/etc/ssl/certs/ca-certificates.crt", internet.certificate.read_text()),
-    ):
-        (home / name).write_text(f"{Path(path).read_text()}\n{more}")
-    variables = {
-        **{name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "PYTHON", "XDG_"))},
-        "HOME": str(home),
-        "PATH": f"{home}/bin:/usr/bin:/bin:{sys.base_prefix}/bin",
-        "SSL_CERT_FILE": str(home / "trusted.crt"),
-        # ssh does not look in $HOME for its key and its known hosts.
-        "ANSIBLE_SSH_COMMON_ARGS": f"-F {lab_folder(lab.description.name)}/ssh_config",
-    }
-
-    def run(commands, first=". .venv/bin/activate"):
-        script = f"mount --bind ~/hosts /etc/hosts\n{first}\n{commands}"
-        done = run_command(["unshare", "--mount", "bash", "-ec", script], project, variables)
-        print(f"$ {commands}\n{done.output[-6000:]}\n{done.seconds:.0f} s", flush=True)
-        assert done.code == 0, done.output[-6000:]
-        return done
-
-    run(INSTALL.replace("<source>", source), first="")
-    (project / "ansible.cfg").write_text(printed(INSTALLATION, "ini")[0])
-    (mine / "host_vars").mkdir(parents=True)
-    (mine / "hosts.yml").write_text(printed(INSTALLATION, "yaml")[0].replace(EXAMPLE_NETWORK, NETWORK))
-    for host in lab.nodes:
-        shutil.copy(CHECKOUT / "inventories/lab/group_vars/all/overrides.yml", mine / f"host_vars/{host}.yml")
-    # Where the tests' own clients look for the kubeconfig.
-    (lab_folder(lab.description.name) / "state").symlink_to(home / ".plainkube/production")
-    return run
+def typed(lab, tmp_path_factory):
+    with newcomer(lab, [*lab.nodes], tmp_path_factory.mktemp("newcomer")) as user:
+        (user.inventory / "host_vars").mkdir()
+        for host in lab.nodes:
+            shutil.copy(CHECKOUT / "extensions/lab/overrides.yml", user.inventory / f"host_vars/{host}.yml")
+        yield user
 
 
 # The five steps
@@ -145,7 +79,8 @@ def test_the_dry_run_finds_no_obstacle(typed):
     assert (run.changed, "cannot pull" in run.output) == (set(NODES), False)
 
 
-def test_the_run_downloads_and_pulls_and_all_nodes_are_ready(typed, lab, internet):
+def test_the_run_downloads_and_pulls_and_all_nodes_are_ready(typed, lab):
+    internet = typed.internet
     internet.asked.clear()
     typed(RUN)
     assert typed(USE).output.count(" Ready ") == len(NODES)
@@ -157,8 +92,7 @@ def test_the_run_downloads_and_pulls_and_all_nodes_are_ready(typed, lab, interne
 
 
 def test_the_demo_shows_its_page(typed, lab):
-    collection = "~/.ansible/collections/ansible_collections/plainkube/cluster"
-    typed(f"{USE}cd {collection}\nkubectl apply -f docs/examples/demo.yml")
+    apply_demo(typed)
     wait_for("the page", lambda: all(shows_demo(lab.nodes[host].address) for host in NODES), 180)
 
 
@@ -274,7 +208,8 @@ def test_a_policy_holds_from_a_pod_s_first_packet(lab):
 # The host that returns
 
 
-def test_a_worker_that_was_removed_as_lost_gets_nothing(typed, lab, mine):
+def test_a_worker_that_was_removed_as_lost_gets_nothing(typed, lab):
+    mine = typed.inventory
     workers = {"workers": {"hosts": {FOURTH: {"ansible_host": lab.nodes[FOURTH].address}}}}
     (mine / "more.yml").write_text(yaml.safe_dump(workers))
     typed(RUN)
@@ -309,7 +244,8 @@ def repository(lab, tmp_path_factory):
         yield address
 
 
-def test_the_vault_and_the_settings_are_applied(typed, lab, mine, repository):
+def test_the_vault_and_the_settings_are_applied(typed, lab, repository):
+    mine = typed.inventory
     typed(VAULT, first=f". .venv/bin/activate; exec <<< {S3_SECRET}")
     lab.send("node-3", (FOLDER / "outsider.py").read_bytes(), "/run/outsider.py")
     lab.ssh("node-3", "touch /run/alerts.json; systemd-run --unit=pager python3 /run/outsider.py 8091 /run/alerts.json")
