@@ -37,8 +37,8 @@ def sidecars_of(pod: Object) -> list[str]:
     return [one["name"] for one in pod["spec"].get("initContainers", ()) if one.get("restartPolicy") == "Always"]
 
 
-def _run(*argv: str, seconds: float = COMMAND_SECONDS) -> str:
-    return commands.output(argv, PlainkubeError, seconds)
+def _run(*argv: str) -> str:
+    return commands.output(argv, PlainkubeError, COMMAND_SECONDS)
 
 
 def running_containers() -> list[Object]:
