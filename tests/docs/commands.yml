@@ -47,8 +47,6 @@ last:
   - make fuzz
   - make site
   - make execution-environment
-  - make bench-ingress-audit
-  - make bench-growth
   - {command: export KUBECONFIG=$(make -s kubeconfig), add: '&& test -s "$KUBECONFIG"'}
   - {command: export KUBECONFIG=$(make -s kubeconfig INVENTORY=inventories/mine), add: '&& test -s "$KUBECONFIG"'}
   - command: make inventory HOSTS="a b c"
@@ -307,6 +305,7 @@ elsewhere:
     - make proof
     - make faults
     - make faults FILE=test_three_hosts.py
+    - make faults FILE=test_twin.py
   tests/repo/test_release.py::test_a_release_is_committed_tagged_and_built_but_not_published:
     - make changelog
     - make release VERSION=1.1.0
@@ -407,7 +406,6 @@ never:
     - make bench-dns
     - make bench-etcd
     - make bench-ingress
-    - make bench-services
     - make bench-tenancy
     - make bench-volumes
     - make mutants
