@@ -82,7 +82,7 @@ last:
   - command: kubectl kustomize
     before: "mkdir blog; cd blog; echo 'configMapGenerator: [{name: page}]' > kustomization.yaml"
   - {command: pytest tests/faults/test_machine_3_hardening.py, add: --collect-only --quiet}
-  - {command: pytest tests/faults/test_running_cluster.py, add: --collect-only --quiet}
+  - {command: pytest tests/faults/test_defaults.py, add: --collect-only --quiet}
   - {shell: extensions/lab/lab.py create --inventory tests/faults/inventories/faults-single}
   - {command: make destroy, add: INVENTORY=tests/faults/inventories/faults-single}
 

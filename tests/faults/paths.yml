@@ -29,7 +29,7 @@ proof: [test_defaults.py, test_update.py]
 files:
   test_defaults.py:
     [product, docs/install.md, docs/production.md, docs/examples/demo.yml, tests/faults/internet.py, tests/faults/five_steps.py,
-     tests/faults/test_closed_*]
+     tests/faults/test_closed_*, tests/faults/kube*bench*]
   test_update.py: [product, tests/faults/updates.py, tests/released/releases.py]
 
   test_applications.py: [addresses, edge, roles/kube_applications, roles/local_storage, plugins/*applications*, tests/faults/charts]
@@ -81,7 +81,7 @@ files:
   test_own_network.py: [network, nodes, checks, plugins/*kube_proxy*]
   test_production_days.py: [control-plane, nodes, network, keys, checks, roles/etcd]
   test_rotation.py: [keys, rotation, procedures, control-plane, backups, roles/etcd, roles/node]
-  test_running_cluster.py: [transaction, control-plane, nodes, etcd, keys, versions, tests/faults/kube-bench-config.yaml]
+  test_running_cluster.py: [transaction, control-plane, nodes, etcd, keys, versions]
   test_single_host.py: [hosts, keys, backups, plugins/*artifacts*]
   test_slow_disk.py: [etcd, checks]
   test_stored_samples.py: [etcd, keys, transaction, plugins/*/_record, plugins/*/formats.py, tools/stored-samples, tools/api_samples.py]

@@ -23,6 +23,7 @@ from etcd_faults import backup_store
 from faults_lab import CHECKOUT, FOLDER, Lab, api_at, fetch_kubernetes, fill_mirror, is_ready, wait_for
 from five_steps import DRY_RUN, EXAMPLE_NETWORK, KUBERNETES, RUN, USE, apply_demo, newcomer
 from internet import LAYERS_OF_HUB, LAYERS_OF_KUBERNETES
+from kube_bench import scan, scored_failures
 from plainkube_lab.access import installing
 from test_closed_ingress import SHOP, answers, create_teams, kubectl
 from test_closed_membership import REFUSED, answers_of_api, has_secret, nodes, offer_secret
@@ -56,7 +57,7 @@ LISTENING = "ss --no-header --listening --tcp --numeric | awk '{print $4}' | sed
 @pytest.fixture(scope="module")
 def lab():
     fetch_kubernetes(KUBERNETES)
-    fill_mirror("metrics-server", "kube-state-metrics", "versitygw")
+    fill_mirror("metrics-server", "kube-state-metrics", "versitygw", "kube-bench")
     found = Lab(FOLDER / "inventories/faults-newcomer")
     found.renew()
     return found
@@ -118,6 +119,13 @@ def has_a_backup_with_the_keys(lab, host):
 
 def test_each_host_has_a_verified_backup_with_the_keys(lab):
     assert [host for host in NODES if not has_a_backup_with_the_keys(lab, host)] == []
+
+
+def test_the_cis_benchmark_finds_nothing_on_a_control_plane_host(lab):
+    # These look for the argument that the authorization file replaces.
+    assert scored_failures(scan(lab, "node-1", "master,etcd,controlplane,node")) <= {"1.2.6", "1.2.7", "1.2.8"}
+    authorizers = yaml.safe_load(lab.ssh("node-1", "cat /etc/kubernetes/authorization.yml"))["authorizers"]
+    assert [one["name"] for one in authorizers] == ["members", "node", "rbac"]
 
 
 # The neighbour
@@ -213,6 +221,7 @@ def test_a_worker_that_was_removed_as_lost_gets_nothing(typed, lab):
     workers = {"workers": {"hosts": {FOURTH: {"ansible_host": lab.nodes[FOURTH].address}}}}
     (mine / "more.yml").write_text(yaml.safe_dump(workers))
     typed(RUN)
+    assert scored_failures(scan(lab, FOURTH, "node")) == set()
     assert answers_of_api(lab, FOURTH) == {"200"}
     lab.cut_power(FOURTH)
     wait_for("it to be NotReady", lambda: not is_ready(api_at(lab, "node-1"), FOURTH), 120)

@@ -7,7 +7,6 @@ from __future__ import annotations
 import itertools
 import json
 import shutil
-import tarfile
 import time
 from collections.abc import Iterator
 from contextlib import ExitStack
@@ -20,7 +19,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versi
 from bench_scale import connections, hollow
 from bench_services import Cluster
 from faults_lab import (
-    FOLDER,
     NO_FLAGS,
     UNITS,
     Lab,
@@ -35,54 +33,11 @@ from faults_lab import (
 from kubernetes import client
 from plainkube_lab import podman
 from plainkube_lab.model import LABEL
-from plainkube_lab.system import cache_folder
 
 INVENTORY = SHARED_LAB = "faults"
 CLUSTER_DNS, CACHE = "10.96.0.10", "169.254.20.10"
 CACHE_SECONDS = 30
 ETCD, OLDER_ETCD = "etcd.service", "3.6.14"
-
-
-# CIS benchmark
-
-
-def scan(lab: Lab, host: str, targets: str) -> dict[str, Any]:
-    """Return kube-bench's report of a host."""
-    folder = "/tmp/kube-bench"
-    fill_mirror("kube-bench")
-    archive = next((cache_folder() / "mirror/kube-bench/0.15.6").glob("*_linux_amd64.tar.gz"))
-    with tarfile.open(archive) as members:
-        assert {"kube-bench", "cfg/config.yaml"} <= {name.removeprefix("./") for name in members.getnames()}
-    lab.ssh(host, f"mkdir -p {folder}")
-    lab.send(host, archive.read_bytes(), f"{folder}/archive.tar.gz")
-    lab.ssh(host, f"tar -xzf {folder}/archive.tar.gz -C {folder}")
-    lab.send(host, (FOLDER / "kube-bench-config.yaml").read_bytes(), f"{folder}/cfg/config.yaml")
-    command = (
-        f"cd {folder} && ./kube-bench run -D cfg --config cfg/config.yaml --benchmark cis-1.12 --targets {targets}"
-    )
-    report: dict[str, Any] = json.loads(lab.ssh(host, f"{command} --json 2>/dev/null"))
-    lab.ssh(host, f"rm -r {folder}")
-    print(host, report["Totals"])
-    return report
-
-
-def scored_failures(report: dict[str, Any]) -> set[str]:
-    """Return the numbers of the scored checks that failed."""
-    results = [result for part in report["Controls"] for section in part["tests"] for result in section["results"]]
-    assert len(results) > 20, "kube-bench checked next to nothing"
-    return {result["test_number"] for result in results if result["scored"] and result["status"] == "FAIL"}
-
-
-def test_cis_benchmark_finds_nothing_on_a_control_plane_host(lab: Lab) -> None:
-    host = lab.members("control_plane")[0]
-    # These look for the argument that the authorization file replaces.
-    assert scored_failures(scan(lab, host, "master,etcd,controlplane,node")) <= {"1.2.6", "1.2.7", "1.2.8"}
-    authorizers = yaml.safe_load(lab.ssh(host, "cat /etc/kubernetes/authorization.yml"))["authorizers"]
-    assert [one["name"] for one in authorizers] == ["members", "node", "rbac"]
-
-
-def test_cis_benchmark_finds_nothing_on_a_worker(lab: Lab) -> None:
-    assert scored_failures(scan(lab, lab.worker, "node")) == set()
 
 
 # A changed setting
