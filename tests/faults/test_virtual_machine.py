@@ -84,6 +84,8 @@ def test_the_five_steps_give_a_cluster_with_the_kernel_s_own_settings(typed, lab
 
 def test_a_confined_pod_answers_behind_an_ingress(typed, lab):
     apply_demo(typed)
+    # Each further pod takes a tenth of the emulated processors.
+    kubectl(typed, "-n demo scale deployment demo --replicas=1")
     wait_for("the page", lambda: shows_demo(lab.nodes[HOST].address), PATIENCE, 3)
     profile = lab.ssh(HOST, "cat /proc/$(pidof -s agnhost)/attr/current")
     assert profile == "cri-containerd.apparmor.d (enforce)\n"

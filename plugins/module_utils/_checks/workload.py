@@ -43,7 +43,13 @@ def pod_spec(image: str) -> dict[str, Any]:
         "imagePullPolicy": "IfNotPresent",
         "args": ["serve-hostname", f"--port={PORT}"],
         "ports": [{"containerPort": PORT}],
-        "readinessProbe": {"httpGet": {"path": "/hostname", "port": PORT}, "periodSeconds": 1},
+        # A readiness probe would go on each second, and on a slow host take the pod out of its Service again.
+        "startupProbe": {
+            "httpGet": {"path": "/hostname", "port": PORT},
+            "periodSeconds": 1,
+            "timeoutSeconds": 10,
+            "failureThreshold": 3600,
+        },
         "resources": {"requests": {"cpu": "10m", "memory": "16Mi"}, "limits": {"memory": "64Mi"}},
         "securityContext": {
             "allowPrivilegeEscalation": False,
