@@ -53,7 +53,7 @@ def typed(lab, tmp_path_factory):
 
 
 def kubectl(typed, words):
-    return typed(f"{USE}kubectl {words}").output
+    return typed(f"{USE.splitlines()[0]}\nkubectl {words}").output
 
 
 def in_keeper(typed, script):
@@ -111,7 +111,7 @@ def test_a_network_policy_stops_a_pod(typed):
     address = kubectl(
         typed, "-n demo get pods --field-selector status.phase=Running -o jsonpath={.items[0].status.podIP}"
     )
-    ask = f"wget -q -T 10 -O- http://{address}:9376 || echo refused"
+    ask = f'(printf "GET / HTTP/1.0\\r\\n\\r\\n"; sleep 3) | nc -w 10 {address} 9376; true'
     assert "demo-" in in_keeper(typed, ask)
     policy = {"apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy", "metadata": {"name": "closed"}}
     policy["spec"] = {"podSelector": {}, "policyTypes": ["Egress"]}
