@@ -11,7 +11,7 @@ from typing import Any, Union
 
 from .errors import PlainkubeError
 
-# These lie above the saved pods of the largest cluster in docs/sizing.md.
+# docs/files.md states these. They lie above the saved pods of the largest cluster in docs/sizing.md.
 MAX_BYTES = 512 << 20
 MAX_VALUES = 12_000_000
 # For all that aliases stand for, so that a small file cannot fill the memory.
