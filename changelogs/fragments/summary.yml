@@ -63,8 +63,8 @@ release_summary: |-
 
   A link of yours that has a program's name in ``/usr/local/bin`` or ``/opt/cni/bin`` stops the run later.
 
-  **The run restarts** the API servers one at a time, the controller managers, schedulers and kubelets, and the units ``node-routes``,
-  ``plainkube-node-pool`` and ``plainkube-name-servers``. It replaces the pods of the storage provisioner and the ingress controller.
-  Without a load balancer in front, open connections to the ingress break, and a single ingress host is down meanwhile. Your containers
-  keep running. The run also restarts programs that have ``*_extra_config``, units on hosts with ``DefaultEnvironment=``, and etcd if
-  ``etcd_data_dir`` is not the default. The dry run lists the units that will restart.
+  **The run restarts** etcd and the API servers one at a time, the controller managers, schedulers and kubelets, and the units
+  ``node-routes``, ``plainkube-node-pool`` and ``plainkube-name-servers``. It replaces the collection's own pods, such as CoreDNS and the
+  ingress controller. Without a load balancer in front, open connections to the ingress break, and a single ingress host is down meanwhile.
+  Your containers keep running. The run also restarts programs that have ``*_extra_config``, and units on hosts with
+  ``DefaultEnvironment=``. The dry run lists the units that will restart.

@@ -80,6 +80,8 @@ def test_the_five_steps_give_a_cluster_with_the_kernel_s_own_settings(typed, lab
         "10",
     ]
     assert int(lab.ssh(HOST, "cat /proc/$(pidof etcd)/oom_score_adj")) < 0
+    weights = lab.ssh(HOST, "cd /sys/fs/cgroup/system.slice && cat {etcd,kube-apiserver,kubelet}.service/cpu.weight")
+    assert weights.split() == ["1000", "1000", "100"]
 
 
 def test_a_confined_pod_answers_behind_an_ingress(typed, lab):

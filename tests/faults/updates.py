@@ -211,8 +211,8 @@ def keeps_secrets_containers_and_backups(
     assert "after-the-backup" not in names(lab)
     assert len(hashes(lab)) == 1
     if release == PREVIOUS:
-        # The authorizers, the audit policy, client certificates, the pool's rules and the resolver file have changed.
-        control_plane = ("kube-apiserver", "kube-controller-manager", "kube-scheduler")
+        # As the changelog lists them.
+        control_plane = ("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler")
         expected = {*control_plane, "node-routes", "plainkube-node-pool", "kubelet", "plainkube-name-servers"}
         assert {unit.removesuffix(".service") for _host, unit in again} == expected, again
-        assert {namespace for namespace, _uid in started.keys() - running.keys()} <= {"plainkube-ingress"}
+        assert {namespace for namespace, _uid in started.keys() - running.keys()} <= {"plainkube-ingress", "kube-system"}
