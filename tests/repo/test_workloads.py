@@ -81,6 +81,14 @@ def test_a_bad_setting_shows_in_a_pod_and_all_objects_can_be_taken_back(name, ap
 
 
 @pytest.mark.parametrize("name", COMPONENTS)
+def test_a_busy_host_gets_more_than_a_second_for_each_probe(name):
+    workloads = [thing for thing in objects_of(name) if thing["kind"] in WITH_PODS]
+    containers = [one for workload in workloads for one in workload["spec"]["template"]["spec"]["containers"]]
+    probes = [probe for one in containers for key, probe in one.items() if key.endswith("Probe")]
+    assert min(probe.get("timeoutSeconds", 1) for probe in probes) > 1
+
+
+@pytest.mark.parametrize("name", COMPONENTS)
 def test_without_a_trial_each_input_of_a_config_map_replaces_the_pods(name, api):
     _objects, _pods, trial = api
     things, (role, _record) = objects_of(name), RECORDS[name]
