@@ -6,8 +6,6 @@ volume-backup:
   when: "{{ __local_volumes_has_backups }}"
   option: "`plainkube_storage` and `plainkube_backup_repository`"
   when_off: remove
-  after:
-    - {tasks: _first, when: "{{ __local_volumes_has_backups and 'volume-backup' not in __cluster_found }}"}
   validators:
     inputs: roles.local_volumes.hooks.shared_account
     warnings: roles.local_volumes.hooks.one_copy
@@ -41,10 +39,17 @@ volume-backup:
       content: "{{ local_volumes_sftp_known_hosts | string | plainkube.cluster._compute('unix_lines') }}"
       mode: "0600"
     - {template: etc/systemd/system/volume-backup@.service.j2, mode: "0600"}
+    - {template: etc/systemd/system/volume-backup-first.service.j2, mode: "0600"}
     - {template: etc/systemd/system/volume-backup.timer.j2, mode: "0600"}
     - {template: etc/systemd/system/volume-backup-check.timer.j2, mode: "0600"}
     - {template: etc/systemd/system/volume-rehearsal.timer.j2, mode: "0600"}
   units:
+    - name: volume-backup-first.service
+      inputs:
+        - /etc/plainkube/volume-backup/environment
+        - /etc/plainkube/volume-backup/password
+        - /etc/plainkube/volume-backup/ssh-key
+        - /etc/plainkube/volume-backup/known-hosts
     - {name: volume-backup.timer, inputs: [/etc/systemd/system/volume-backup.timer]}
     - {name: volume-backup-check.timer, inputs: [/etc/systemd/system/volume-backup-check.timer]}
     - {name: volume-rehearsal.timer, inputs: [/etc/systemd/system/volume-rehearsal.timer]}

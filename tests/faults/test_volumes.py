@@ -79,20 +79,31 @@ def backed_up(world):
     return rows
 
 
+def await_backups(world, number):
+    """Wait until the nodes have stored so many backups by themselves, and return their journals."""
+
+    def journal():
+        return "".join(world.lab.each([*world.lab.nodes], "journalctl -u volume-backup@backup").values())
+
+    wait_for(f"{number} backups", lambda: len(re.findall(r": stored \w+", journal())) == number, 90)
+    return journal()
+
+
 def test_the_update_backs_up_existing_volumes_and_restarts_no_pod(world):
     containers = "get pods -A -l 'app in (db, ledger)' -o jsonpath={.items[*].status.containerStatuses[*].containerID}"
     before = world.db.kubectl(containers)
     assert "node-2, node-3: local_volumes_environment: is not set" in play(world, "site.yml", code=2)
     world.variables |= world.account
-    play(world, "site.yml")
-
-    def journal():
-        return "".join(world.lab.each([*world.lab.nodes], "journalctl -u volume-backup@backup").values())
-
-    wait_for("the first backups", lambda: len(re.findall(r": stored \w+", journal())) == 2, 90)
-    assert re.search(rf"{LEDGER}: stored .* a copy of live files", journal())
+    play(world, "site.yml", local_volumes_repository=f"{world.account['local_volumes_repository']}/former")
+    assert re.search(rf"{LEDGER}: stored .* a copy of live files", await_backups(world, 2))
     assert (len(before.split()), world.db.kubectl(containers)) == (2, before)
+
+
+def test_another_repository_gets_the_volumes_without_the_timer(world):
+    play(world, "site.yml")
+    await_backups(world, 4)
     assert "changed=1" not in play(world, "site.yml")
+    await_backups(world, 4)
 
 
 def test_the_units_work_in_their_sandbox_and_a_node_opens_no_other_repository(world):
