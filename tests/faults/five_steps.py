@@ -35,7 +35,7 @@ class Newcomer:
 
     def __init__(self, lab, internet, folder):
         self.internet, self.home, self.project = internet, folder / "home", folder / "project"
-        self.inventory = self.project / "inventories/mine"
+        self.clone, self.inventory = folder / "clone", self.project / "inventories/mine"
         for directory in (self.home / "bin", self.inventory):
             directory.mkdir(parents=True)
         subprocess.run(["install", artifacts({"kubectl": KUBERNETES})["kubectl"], self.home / "bin"], check=True)
@@ -80,7 +80,7 @@ def newcomer(lab, hosts, folder):
         lab.each(hosts, TRUST, text=internet.certificate.read_text())
         lab.each(hosts, "cat >> /etc/hosts", text=internet.hosts_line)
         user = Newcomer(lab, internet, folder)
-        user(INSTALL.replace("<source>", _source(internet, folder / "clone")), first="")
+        user(INSTALL.replace("<source>", _source(internet, user.clone)), first="")
         (user.project / "ansible.cfg").write_text(printed(PAGE, "ini")[0])
         inventory = yaml.safe_load(printed(PAGE, "yaml")[0].replace(EXAMPLE_NETWORK, network))
         members = inventory["control_plane"]["hosts"]
@@ -89,6 +89,23 @@ def newcomer(lab, hosts, folder):
         # Where the tests' own clients look for the kubeconfig.
         (lab_folder(lab.description.name) / "state").symlink_to(user.home / ".plainkube/production")
         yield user
+
+
+def _installed_files(user):
+    folder = user.home / ".ansible/collections/ansible_collections/plainkube/cluster"
+    files = (path for path in folder.rglob("*") if path.is_file() and "__pycache__" not in path.parts)
+    # The two lists are in the order of the file system.
+    return {path: path.read_bytes() for path in files if path.name not in ("FILES.json", "MANIFEST.json")}
+
+
+def install_the_tarball(user):
+    """Repeat the first step with the tarball of the same commit. Return the files that differ from those from Git."""
+    from_git = _installed_files(user)
+    (user.clone / ".venv").symlink_to(sys.prefix)
+    subprocess.run(["make", "--old-file=dev", "collection"], cwd=user.clone, check=True)
+    [tarball] = user.clone.glob("plainkube-cluster-*.tar.gz")
+    user(f"rm -r .venv ~/.ansible/collections\n{INSTALL.replace('<source>', str(tarball))}", first="")
+    return {path for path, _content in from_git.items() ^ _installed_files(user).items()}
 
 
 def apply_demo(user):

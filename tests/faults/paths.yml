@@ -92,6 +92,7 @@ files:
   test_unusual_hosts.py:
     [transaction, hosts, nodes, network, checks, etcd, backups, roles/kube_metrics, roles/local_storage, plugins/*artifacts*,
      plugins/*/network_trial.py, tests/faults/elsewhere.py, tests/faults/surroundings.py]
+  test_update_every_option.py: [product, tests/faults/updates.py, tests/released/releases.py]
   test_update_from_older.py: [transaction, etcd, keys, plugins/data/renamed.yml, plugins/*/_record, tests/faults/updates.py]
   test_upgrade.py: [upgrade, procedures, control-plane, nodes, versions]
   test_upgrade_single_host.py: [upgrade, procedures, control-plane, nodes, versions]

@@ -21,7 +21,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._status.producti
 from documented_commands import printed
 from etcd_faults import backup_store
 from faults_lab import CHECKOUT, FOLDER, Lab, api_at, fetch_kubernetes, fill_mirror, is_ready, wait_for
-from five_steps import DRY_RUN, EXAMPLE_NETWORK, KUBERNETES, RUN, USE, apply_demo, newcomer
+from five_steps import DRY_RUN, EXAMPLE_NETWORK, KUBERNETES, RUN, USE, apply_demo, install_the_tarball, newcomer
 from internet import LAYERS_OF_HUB, LAYERS_OF_KUBERNETES
 from kube_bench import scan, scored_failures
 from plainkube_lab.access import installing
@@ -103,6 +103,11 @@ def test_the_hosts_have_the_base_hardening(lab):
         assert lab.ssh(host, "sysctl -n net.ipv4.icmp_echo_ignore_broadcasts=0 >/dev/null; ls -d /var/log/journal")
         lab.ssh(host, "systemctl restart plainkube-base-hardening")
         assert lab.ssh(host, "sysctl -n net.ipv4.icmp_echo_ignore_broadcasts").strip() == "1"
+
+
+def test_the_tarball_installs_the_same_files_as_git(typed):
+    """All further runs use the tarball's."""
+    assert install_the_tarball(typed) == set()
 
 
 def test_the_second_run_changes_nothing_and_names_what_production_lacks(typed):

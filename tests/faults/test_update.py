@@ -4,7 +4,7 @@
 
 import in_use
 import pytest
-from updates import PREVIOUS, add_to_inventory, built_by, keeps_secrets_containers_and_backups
+from updates import PREVIOUS, RESTARTED, add_to_inventory, built_by, keeps_secrets_containers_and_backups
 
 
 @pytest.fixture(scope="module", params=[PREVIOUS])
@@ -33,4 +33,5 @@ def test_the_first_run_stops_with_the_lines_that_keep_what_is_in_use(lab, urls):
 
 def test_an_update_keeps_secrets_containers_and_backups(release, lab, urls, web_service, tmp_path, monkeypatch):
     clients = in_use.no_request_is_lost(urls)
-    keeps_secrets_containers_and_backups(release, lab, web_service, tmp_path, monkeypatch, clients)
+    changed = keeps_secrets_containers_and_backups(release, lab, web_service, tmp_path, monkeypatch, clients)
+    assert changed == (RESTARTED, {"kube-system", "plainkube-ingress"})

@@ -3,7 +3,7 @@
 """Clusters of the releases before the previous one are updated, with a backup repository. -k selects a commit."""
 
 import pytest
-from updates import OLDER, built_by, keeps_secrets_containers_and_backups
+from updates import OLDER, PASSPHRASE, built_by, keeps_secrets_containers_and_backups
 
 
 @pytest.fixture(scope="module", params=OLDER)
@@ -13,7 +13,8 @@ def release(request):
 
 @pytest.fixture(scope="module")
 def lab(release, tmp_path_factory):
-    yield from built_by(release, tmp_path_factory)
+    sealed = {"plainkube_state_passphrase": PASSPHRASE} if release == OLDER[-1] else {}
+    yield from built_by(release, tmp_path_factory, **sealed)
 
 
 def test_an_update_keeps_secrets_containers_and_backups(release, lab, web_service, tmp_path, monkeypatch):

@@ -12,8 +12,10 @@ import json
 import os
 import re
 import shutil
+import threading
 from collections.abc import Iterator
-from contextlib import nullcontext
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager, nullcontext
 from pathlib import Path
 from typing import Any
 
@@ -32,6 +34,7 @@ from faults_lab import (
     restarted,
     run_command,
 )
+from kubernetes import client, config
 from life import pages_served
 from plainkube_lab.access import lab_folder
 from plainkube_lab.system import cache_folder
@@ -45,6 +48,11 @@ RELEASES = {
     "8ea95add": "1.37.3",
 }
 *OLDER, PREVIOUS = RELEASES
+# What the changelog says that an update from it restarts.
+RESTARTED = {
+    *("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet"),
+    *("node-routes", "plainkube-node-pool", "plainkube-name-servers"),
+}
 # The lab of this release had the packages in its image, with both services disabled.
 PREPARED = "503e27b5"
 PREPARE = """
@@ -59,6 +67,7 @@ systemctl start dbus.service
 BACKUP = "/usr/local/lib/plainkube/etcd-backup"
 PASSWORD = "written before the update"
 PASSPHRASE = "5d41402abc4b2a76b9719d911017c592e4d909c290d0fb1ca068ffaddf22cbd0"
+DEMO = "../../docs/examples/demo.yml"
 # Of the fixture web_service.
 NAMESPACE = "lost-host"
 
@@ -71,8 +80,10 @@ def add_to_inventory(inventory: Path, **variables: Any) -> None:
     # Its checksums pin what the hosts take from their mirror.
     pins = {"plainkube_artifact_folder": str(cache_folder() / "mirror")}
     if "plainkube_ingress_address" in moved:
-        variables["plainkube_applications"] = [{"name": "demo", "manifests": ["../../docs/examples/demo.yml"]}]
+        variables.setdefault("plainkube_applications", [{"name": "demo", "manifests": [DEMO]}])
     addition = {"all": {"hosts": hosts, "vars": {**moved, "lab_name": "faults-update", **pins, **variables}}}
+    if "plainkube_monitoring" in variables:
+        addition["monitoring"] = {"hosts": {"node3": None}}
     # Ansible reads it after hosts.yml.
     (inventory / "overlay.yml").write_text(yaml.safe_dump(addition))
 
@@ -92,10 +103,12 @@ def rename_variables(inventory: Path) -> None:
         path.write_text(text)
 
 
-def built_by(release: str, tmp_path_factory: pytest.TempPathFactory, defaults: bool = False) -> Iterator[Lab]:
+def built_by(
+    release: str, tmp_path_factory: pytest.TempPathFactory, defaults: bool = False, **options: Any
+) -> Iterator[Lab]:
     """Yield a cluster of three hosts that a release has built from its lab inventory.
 
-    Unless it keeps the defaults, it has a backup repository, and the newest of OLDER also a sealed state.
+    Unless it keeps the defaults, it has a backup repository and these options.
     """
     old = checkout_of(release, tmp_path_factory.mktemp("release"))
     fetch_kubernetes(RELEASES[release])
@@ -115,8 +128,9 @@ def built_by(release: str, tmp_path_factory: pytest.TempPathFactory, defaults: b
                     plainkube_backup_environment=STORE_ACCESS,
                     # Otherwise the timer's next backup could replace the one of the test.
                     etcd_backup_keep={},
-                    **({"plainkube_state_passphrase": PASSPHRASE} if release == OLDER[-1] else {}),
+                    **options,
                 )
+                found = Lab(found.inventory)
             install_with(old, found)
             rename_variables(found.inventory)
             yield found
@@ -143,6 +157,30 @@ def containers_by_pod(lab: Lab) -> dict[tuple[str, str], set[str]]:
             pod = labels["io.kubernetes.pod.namespace"], labels["io.kubernetes.pod.uid"]
             found.setdefault(pod, set()).add(container["id"])
     return found
+
+
+@contextmanager
+def no_write_fails(lab: Lab) -> Iterator[None]:
+    """Write twice a second with the admin's kubeconfig, without retries."""
+    settings = client.Configuration(retries=0)
+    config.load_kube_config(str(lab_folder(lab.description.name) / "state/admin.conf"), client_configuration=settings)
+    core, ended = client.CoreV1Api(client.ApiClient(settings)), threading.Event()
+
+    def write() -> set[str]:
+        written = set()
+        while not ended.wait(0.5):
+            body = {"metadata": {"generateName": "update-"}}
+            written.add(core.create_namespaced_config_map("default", body, _request_timeout=30).metadata.name)
+        return written
+
+    with ThreadPoolExecutor(1) as pool:
+        writer = pool.submit(write)
+        try:
+            yield
+        finally:
+            ended.set()
+    print(f"{len(writer.result())} writes")
+    assert set() < writer.result() <= {one.metadata.name for one in core.list_namespaced_config_map("default").items}
 
 
 def update(lab: Lab, web_service: str, summary: Path) -> set[tuple[str, str]]:
@@ -180,18 +218,19 @@ def update(lab: Lab, web_service: str, summary: Path) -> set[tuple[str, str]]:
 
 def keeps_secrets_containers_and_backups(
     release: str, lab: Lab, web_service: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, clients=None
-) -> None:
+) -> tuple[set[str], set[str]]:
+    """Return the units that the update has restarted, and the namespaces in which it has replaced pods."""
     monkeypatch.setenv("PLAINKUBE_SUMMARY", str(tmp_path / "summary.json"))
     body = {"metadata": {"name": "kept"}, "stringData": {"password": PASSWORD}}
     secret = api_at(lab, lab.worker).create_namespaced_secret("default", body)
     lab.ssh(lab.worker, f"{BACKUP} backup --now", timeout=600)
     backup = json.loads(lab.ssh(lab.worker, f"{BACKUP} list").splitlines()[-1])
     started = containers_by_pod(lab)
-    if "plainkube_state_passphrase" in lab.groups["_meta"]["hostvars"][lab.worker]:
-        # The keys then have to come from the sealed state.
-        shutil.rmtree(lab_folder(lab.description.name) / "state")
 
-    with clients or nullcontext():
+    with clients or nullcontext(), no_write_fails(lab) if release == PREVIOUS else nullcontext():
+        if "plainkube_state_passphrase" in lab.groups["_meta"]["hostvars"][lab.worker]:
+            # The keys then have to come from the sealed state.
+            shutil.rmtree(lab_folder(lab.description.name) / "state")
         again = update(lab, web_service, tmp_path / "summary.json")
 
     assert api_at(lab, lab.worker).read_namespaced_secret("kept", "default") == secret
@@ -210,9 +249,5 @@ def keeps_secrets_containers_and_backups(
     assert base64.b64decode(restored.data["password"]).decode() == PASSWORD
     assert "after-the-backup" not in names(lab)
     assert len(hashes(lab)) == 1
-    if release == PREVIOUS:
-        # As the changelog lists them.
-        control_plane = ("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler")
-        expected = {*control_plane, "node-routes", "plainkube-node-pool", "kubelet", "plainkube-name-servers"}
-        assert {unit.removesuffix(".service") for _host, unit in again} == expected, again
-        assert {namespace for namespace, _uid in started.keys() - running.keys()} <= {"plainkube-ingress", "kube-system"}
+    replaced = {namespace for namespace, _uid in started.keys() - running.keys()}
+    return {unit.removesuffix(".service") for _host, unit in again}, replaced
