@@ -9,6 +9,7 @@ breaking_changes:
   - >-
     Applications - To `remove one <docs/applications.md>`__ that has volume claims or deletion hooks, list it with ``state: absent``.
     ``delete_data: true`` also deletes its claims and Secrets.
+  - Audit - Without a baseline, ``namespace-policy-one-way`` counts like any other rule. If it fails your audit, write a baseline.
   - >-
     Ingress - The API refuses a new ``Exact`` path that Traefik would rank below a ``Prefix``. Find yours with ``audit_ingress``, and
     `correct them <docs/ingress.md>`__ before you create them again.

@@ -25,6 +25,7 @@ bugfixes:
     apply it once with ``kubectl apply --server-side --force-conflicts``.
   - Backups - Cleaning up could leave a single snapshot, and damaged data was stored as verified. The size limit now follows the disk.
   - Backups - A new repository stayed empty and untried until the next timer. The run that sets it now takes a backup.
+  - Control plane - On a busy host, the API server could keep exiting at its start. It and etcd now have priority on the CPUs.
   - Directories - Other directories than the defaults failed or were ignored, and a restore deleted all of ``etcd_restore_folder``.
   - etcd - A pod that filled the disk stopped the member. etcd now `keeps a reserve <docs/etcd.md>`__, on ext4 with the mount option ``resuid``.
   - Extra variables - Lists of paths and names were split at spaces. Separate them with commas.

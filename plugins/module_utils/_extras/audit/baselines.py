@@ -15,8 +15,6 @@ from .errors import AuditError
 from .reductions import Object
 from .rules import Rule
 
-# The last edition of the built-in rules that applies in full to audits without a baseline.
-EDITION_WITHOUT_BASELINE = 2
 ONLY_WARNS = "the rule only warns"
 
 
@@ -74,8 +72,8 @@ def known_rules(rules: Mapping[str, Rule], baseline: Mapping[str, Any] | None) -
     If it does not record its rules, one finding of an edition shows that it knew the whole edition.
     """
     if baseline is None:
-        edition, recorded = EDITION_WITHOUT_BASELINE, []
-    elif "rules" in baseline:
+        return set(rules)
+    if "rules" in baseline:
         edition, recorded = 1, baseline["rules"]
     else:
         found = [rules[entry["rule"]].since for entry in baseline["findings"] if entry["rule"] in rules]
@@ -88,7 +86,7 @@ def known_rules(rules: Mapping[str, Rule], baseline: Mapping[str, Any] | None) -
 def only_warn(audit: Audit, rules: Mapping[str, Rule], baseline: Mapping[str, Any] | None) -> list[str]:
     """Let the findings of rules that are newer than the baseline count as known. Returns a warning for each such rule.
 
-    A rule that a release adds must not fail an audit that passed before.
+    A rule that a release adds must not fail an audit that passed with this baseline.
     """
     enforced = known_rules(rules, baseline)
     counts: Counter[str] = Counter()

@@ -290,7 +290,7 @@ def test_with_a_baseline_only_what_is_new_fails(
 # --- Reports ----------------------------------------------------------------------------------------------------------
 
 
-def test_a_missing_direction_only_warns_until_the_user_enforces_it(
+def test_a_rule_that_is_newer_than_the_baseline_only_warns(
     api_server: ApiServer, namespace: str, audit: Audit, tmp_path: Path
 ) -> None:
     rule, baseline, junit = "namespace-policy-one-way", tmp_path / "baseline.json", tmp_path / "junit.xml"
@@ -307,13 +307,14 @@ def test_a_missing_direction_only_warns_until_the_user_enforces_it(
     policy = {"apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy", "spec": {"podSelector": {}}}
     api_server.apply({**policy, "metadata": metadata})
     assert run(baseline=str(baseline)).code == 1
-    assert run({"id": rule, "since": 1}).code == 1
+    assert run().code == 1
 
     baseline.write_text('{"version": 1, "findings": []}')
-    for answer in (run(), run(baseline=str(baseline))):
-        assert answer.code == 0
-        assert [(found["parts"], found["state"]) for found in answer.result["findings"]] == [(["Egress"], "known")]
-        assert "has 1 finding, but only warns" in str(answer.result["warnings"])
+    assert run({"id": rule, "since": 1}, baseline=str(baseline)).code == 1
+    answer = run(baseline=str(baseline))
+    assert answer.code == 0
+    assert [(found["parts"], found["state"]) for found in answer.result["findings"]] == [(["Egress"], "known")]
+    assert "has 1 finding, but only warns" in str(answer.result["warnings"])
     assert '<skipped message="the rule only warns"' in junit.read_text()
 
 

@@ -245,7 +245,7 @@ def test_a_baseline_that_is_none_is_refused(baseline: Any) -> None:
 @pytest.mark.parametrize(
     ("baseline", "changes", "known"),
     [
-        (None, [], "odd second other"),
+        (None, [], "odd second other third"),
         ({"findings": []}, [], "odd"),
         ({"findings": [{"rule": "second"}, {"rule": "removed"}]}, [], "odd second other"),
         ({"findings": [], "rules": ["second"]}, [], "odd second"),
