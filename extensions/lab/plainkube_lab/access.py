@@ -118,6 +118,9 @@ def ssh_config(nodes: tuple[Node, ...], key: Path, known_hosts: Path) -> str:
     lines = ["# Made by plainkube's lab."]
     for node in nodes:
         lines += [f"Host {node.name}", f"  HostName {node.address}"]
+        if node.kind == "vm":
+            # Emulated processors that run a cluster can be slow to answer.
+            lines += ["  ConnectTimeout 60", "  ServerAliveInterval 30"]
     lines += [
         "Host *",
         "  User root",
