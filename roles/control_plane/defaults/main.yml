@@ -12,6 +12,7 @@ control_plane_admission_plugins: [NodeRestriction, EventRateLimit, DenyServiceEx
 control_plane_event_rate: {qps: 1000, burst: 5000}
 control_plane_audit_keep: {days: 30, files: 100, megabytes: 100}
 control_plane_audit_rules: []
+control_plane_etcd_check_interval: 2s
 control_plane_shutdown_delay: "{{ 2 * __cluster_check_factor + 3 }}s"
 control_plane_node_lost_seconds: 50
 control_plane_spread_constraints: >-

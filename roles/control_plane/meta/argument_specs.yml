@@ -118,6 +118,12 @@ argument_specs:
         # +syntax: free
         description:
           - Audit rules that take precedence over the built-in ones, in the format of an C(audit.k8s.io/v1) Policy.
+      control_plane_etcd_check_interval:
+        type: str
+        default: 2s
+        # +syntax: haproxy_interval
+        # +marks: [tuning]
+        description: Interval between an API server's health checks of a healthy etcd member. A member that hangs gets requests for up to this much longer.
       control_plane_shutdown_delay:
         type: str
         # +derived: "{{ 2 * __cluster_check_factor + 3 }}s"
