@@ -9,22 +9,28 @@ from collections.abc import Iterator
 from typing import Callable, TypeVar
 
 Missing = TypeVar("Missing")
+LONGEST_PAUSE = 5
 
 
 def attempts(seconds: float, pause: float) -> Iterator[bool]:
-    """Yield at once and after each pause whether the time is up. The attempt for which it is up is the last one."""
-    end = time.monotonic() + seconds
+    """Yield at once and after each pause whether the time is up. The attempt for which it is up is the last one.
+
+    The pause grows in a long wait, because the attempts take the processors from whatever is slow.
+    """
+    begin = time.monotonic()
     while True:
-        last = time.monotonic() >= end
+        last = time.monotonic() >= begin + seconds
         yield last
         if last:
             return
-        time.sleep(max(0, min(pause, end - time.monotonic())))
+        waited = time.monotonic() - begin
+        time.sleep(max(0, min(max(pause, min(waited / 20, LONGEST_PAUSE)), seconds - waited)))
 
 
 def wait_for(missing: Callable[[], Missing], seconds: float, pause: float) -> Missing:
     """Ask until nothing is missing or the time is up. Return the last answer."""
     end = time.monotonic() + seconds
-    while (found := missing()) and time.monotonic() < end:
-        time.sleep(max(0, min(pause, end - time.monotonic())))
+    for _last in attempts(seconds, pause):
+        if not (found := missing()) or time.monotonic() >= end:
+            break
     return found

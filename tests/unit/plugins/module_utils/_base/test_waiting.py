@@ -26,3 +26,9 @@ def test_the_last_attempt_is_at_the_limit(clock):
 def test_waiting_returns_what_is_still_missing(clock):
     assert (wait_for(lambda: "a" if clock[0] < 3 else "", 5, 2), clock[0]) == ("", 4)
     assert (wait_for(lambda: "b", 5, 2), clock[0]) == ("b", 9)
+
+
+def test_a_long_wait_asks_less_often(clock):
+    times = [clock[0] for _last in attempts(300, 0.5)]
+    assert times[:21] == [number / 2 for number in range(21)]
+    assert (len(times) < 110, times[-2] - times[-3], times[-1]) == (True, pytest.approx(5), 300)
