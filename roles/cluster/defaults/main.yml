@@ -50,6 +50,7 @@ plainkube_hardening: false
 plainkube_firewall: true
 plainkube_confirm_seconds: 60
 plainkube_log_server: ""
+plainkube_rollout_seconds: 300
 plainkube_drain_seconds: 600
 plainkube_drain_discard: []
 plainkube_fail_on_drift: false

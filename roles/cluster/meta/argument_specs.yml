@@ -346,6 +346,12 @@ argument_specs:
         description: The URL of a server that gets the logs of all hosts, such as C(gelf+tls://logs.example.org:12201). See C(docs/logs.md).
         type: str
         default: ""
+      plainkube_rollout_seconds:
+        type: int
+        default: 300
+        # +syntax: 1..
+        # +marks: [tuning]
+        description: Seconds until the pods of the storage provisioner and of the metrics must be ready, including the pull of their images.
       plainkube_drain_seconds:
         description: Time in seconds for a drain, and again for its pods to become ready. After it, the run fails and uncordons the node.
         type: int

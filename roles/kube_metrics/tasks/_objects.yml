@@ -3,4 +3,4 @@
   plainkube.cluster._objects:
     name: metrics
     from_records: true
-    deadline: 300
+    deadline: "{{ plainkube_rollout_seconds }}"

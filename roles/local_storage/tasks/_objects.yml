@@ -9,7 +9,7 @@
   plainkube.cluster._objects:
     name: storage
     from_records: true
-    deadline: 300
+    deadline: "{{ plainkube_rollout_seconds }}"
   run_once: true
 
 - name: Keep the data of existing volumes too
