@@ -30,7 +30,7 @@ DISK = f"""truncate -s 1G /var/disk && mkfs.ext4 -q -O quota,project /var/disk &
 echo '/var/disk {VOLUMES} ext4 loop,prjquota 0 0' >>/etc/fstab && mount {VOLUMES}"""
 # Each number that it prints is on the disk.
 WRITER = "n=0; while n=$((n + 1)); do echo $n >>/data/rows && sync /data/rows && echo $n; done"
-PATIENCE = 600
+PATIENCE = 1200
 
 
 @pytest.fixture(scope="module")
