@@ -28,6 +28,10 @@ def test_waiting_returns_what_is_still_missing(clock):
     assert (wait_for(lambda: "b", 5, 2), clock[0]) == ("b", 9)
 
 
+def test_a_question_that_outlasts_the_limit_is_not_repeated(clock):
+    assert (wait_for(lambda: time.sleep(7) or "a", 5, 2), clock[0]) == ("a", 7)
+
+
 def test_a_long_wait_asks_less_often(clock):
     times = [clock[0] for _last in attempts(300, 0.5)]
     assert times[:21] == [number / 2 for number in range(21)]
