@@ -96,7 +96,7 @@ files:
   test_update_from_older.py: [transaction, etcd, keys, plugins/data/renamed.yml, plugins/*/_record, tests/faults/updates.py]
   test_upgrade.py: [upgrade, procedures, control-plane, nodes, versions]
   test_upgrade_single_host.py: [upgrade, procedures, control-plane, nodes, versions]
-  test_virtual_machine.py: [product, tests/faults/five_steps.py, tests/faults/manifests/limited.yml]
+  test_virtual_machine.py: [product, docs/sizing.md, tests/faults/five_steps.py, tests/faults/manifests/limited.yml]
   test_volumes.py:
     [backups, procedures, roles/local_volumes, roles/local_storage, roles/twin, playbooks/*volume*, plugins/*volume*, plugins/*twin*,
      tests/faults/database.py, tests/faults/manifests]

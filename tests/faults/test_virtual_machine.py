@@ -41,6 +41,7 @@ def lab():
     found.renew()
     # As Debian's installer does.
     found.ssh(HOST, installing("apparmor e2fsprogs"), timeout=RUN_AT_MOST)
+    found.ssh(HOST, DISK, timeout=PATIENCE)
     return found
 
 
@@ -48,7 +49,8 @@ def lab():
 def typed(lab, tmp_path_factory):
     with newcomer(lab, [HOST], tmp_path_factory.mktemp("newcomer")) as user:
         (user.inventory / "group_vars").mkdir()
-        (user.inventory / "group_vars/all.yml").write_text(printed("docs/sizing.md", "yaml")[-1])
+        timeouts = printed("docs/sizing.md", "yaml")[-1]
+        (user.inventory / "group_vars/all.yml").write_text(f"{timeouts}\nplainkube_storage: true\n")
         yield user
 
 
@@ -94,10 +96,6 @@ def test_a_confined_pod_answers_behind_an_ingress(typed, lab):
 
 
 def test_a_volume_is_limited_to_its_size(typed, lab):
-    lab.ssh(HOST, DISK, timeout=PATIENCE)
-    with (typed.inventory / "group_vars/all.yml").open("a") as variables:
-        variables.write("plainkube_storage: true\n")
-    typed(RUN)
     kubectl(typed, f"apply -f {FOLDER}/manifests/limited.yml")
     await_workloads(lab)
 
