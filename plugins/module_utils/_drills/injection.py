@@ -112,7 +112,7 @@ def main() -> int:
                 _record(run, began=time.time())
                 _inject(order)
                 _record(run, injected=time.time())
-                wait_for(_wanted(run).exists, order["seconds"], PAUSE_SECONDS)
+                wait_for(_wanted(run).exists, order["seconds"], PAUSE_SECONDS, longest=PAUSE_SECONDS)
         except PlainkubeError as error:
             _record(run, error=str(error))
         _wanted(run).unlink(missing_ok=True)

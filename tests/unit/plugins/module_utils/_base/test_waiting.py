@@ -32,6 +32,11 @@ def test_a_question_that_outlasts_the_limit_is_not_repeated(clock):
     assert (wait_for(lambda: time.sleep(7) or "a", 5, 2), clock[0]) == ("a", 7)
 
 
+def test_a_wait_that_must_end_at_once_keeps_its_pause(clock):
+    wait_for(lambda: clock[0] < 200, 300, 0.5, longest=0.5)
+    assert clock[0] == 200
+
+
 def test_a_long_wait_asks_less_often(clock):
     times = [clock[0] for _last in attempts(300, 0.5)]
     assert times[:21] == [number / 2 for number in range(21)]
