@@ -45,11 +45,8 @@ volume-backup:
     - {template: etc/systemd/system/volume-rehearsal.timer.j2, mode: "0600"}
   units:
     - name: volume-backup-first.service
-      inputs:
-        - /etc/plainkube/volume-backup/environment
-        - /etc/plainkube/volume-backup/password
-        - /etc/plainkube/volume-backup/ssh-key
-        - /etc/plainkube/volume-backup/known-hosts
+      # That leaves the repository and its account. A restart ends a backup that is under way.
+      ignores: [/usr/local/lib/plainkube/*, /etc/systemd/system/*, "*/config.json", "*/client.crt"]
     - {name: volume-backup.timer, inputs: [/etc/systemd/system/volume-backup.timer]}
     - {name: volume-backup-check.timer, inputs: [/etc/systemd/system/volume-backup-check.timer]}
     - {name: volume-rehearsal.timer, inputs: [/etc/systemd/system/volume-rehearsal.timer]}
