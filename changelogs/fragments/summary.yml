@@ -66,5 +66,5 @@ release_summary: |-
   **The run restarts** etcd and the API servers one at a time, the controller managers, schedulers and kubelets, and the units
   ``node-routes``, ``plainkube-node-pool`` and ``plainkube-name-servers``. It replaces the collection's own pods, such as CoreDNS and the
   ingress controller. Without a load balancer in front, open connections to the ingress break, and a single ingress host is down meanwhile.
-  Your containers keep running. The run also restarts programs that have ``*_extra_config``, and units on hosts with
-  ``DefaultEnvironment=``. The dry run lists the units that will restart.
+  Your containers keep running. The run also restarts log shipping, Prometheus and its helpers, programs that have ``*_extra_config``,
+  and units on hosts with ``DefaultEnvironment=``. The dry run lists the units that will restart.

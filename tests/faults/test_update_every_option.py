@@ -19,6 +19,9 @@ OPTIONS = {
     "plainkube_state_passphrase": PASSPHRASE,
     "plainkube_storage": True,
 }
+OF_OPTIONS = {
+    f"plainkube-{name}" for name in ("log-reader", "log-shipping", "metrics-proxy", "prometheus", "unit-metrics")
+}
 IN_THE_VOLUME, TEXT = "cd /var/lib/plainkube-volumes/pvc-* &&", "written by the previous release\n"
 
 
@@ -39,4 +42,4 @@ def test_an_update_keeps_secrets_containers_backups_and_volumes(lab, web_service
     # The changelog's step after the restore of an earlier backup.
     lab.converge()
     lab.converge(playbook="playbooks/verify_cluster.yml")
-    assert (units, "demo" in namespaces) == (RESTARTED, False)
+    assert (units, "demo" in namespaces) == (RESTARTED | OF_OPTIONS, False)

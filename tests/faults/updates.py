@@ -161,9 +161,10 @@ def containers_by_pod(lab: Lab) -> dict[tuple[str, str], set[str]]:
 
 @contextmanager
 def no_write_fails(lab: Lab) -> Iterator[None]:
-    """Write twice a second with the admin's kubeconfig, without retries."""
+    """Write twice a second at the API's shared address, without retries."""
     settings = client.Configuration(retries=0)
     config.load_kube_config(str(lab_folder(lab.description.name) / "state/admin.conf"), client_configuration=settings)
+    settings.host = f"https://{lab.groups['_meta']['hostvars'][lab.worker]['plainkube_api_address']}:6443"
     core, ended = client.CoreV1Api(client.ApiClient(settings)), threading.Event()
 
     def write() -> set[str]:
