@@ -102,6 +102,16 @@
   # A webhook whose pods do not run yet may refuse it. The last task tries again.
   ignore_errors: true
 
+# The snapshot may be older than a component, and no pod with a NetworkPolicy starts without kube-router's admission policy.
+- name: Give the cluster's own services their present permissions
+  ansible.builtin.include_role:
+    name: plainkube.cluster.control_plane
+    tasks_from: _rights
+    rolespec_validate: false
+    # A webhook may refuse this too. site.yml does it again.
+    apply: {ignore_errors: true}
+  when: not ansible_check_mode and 'first_control_plane' in cluster_kinds
+
 - name: Start controllers and schedulers and wait until they are ready
   plainkube.cluster.units:
     items:
