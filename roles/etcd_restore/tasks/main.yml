@@ -104,13 +104,13 @@
 
 # The snapshot may be older than a component, and no pod with a NetworkPolicy starts without kube-router's admission policy.
 - name: Give the cluster's own services their present permissions
-  ansible.builtin.include_role:
-    name: plainkube.cluster.control_plane
-    tasks_from: _rights
-    rolespec_validate: false
-    # A webhook may refuse this too. site.yml does it again.
-    apply: {ignore_errors: true}
   when: not ansible_check_mode and 'first_control_plane' in cluster_kinds
+  block:
+    - name: Apply the permissions of the cluster's own services
+      ansible.builtin.include_role: &rights {name: plainkube.cluster.control_plane, tasks_from: _rights, rolespec_validate: false}
+  rescue:
+    - name: Put the permissions off, because a webhook whose pods do not run yet may have refused them
+      ansible.builtin.set_fact: {__etcd_restore_lacks_rights: true}
 
 - name: Start controllers and schedulers and wait until they are ready
   plainkube.cluster.units:
@@ -149,6 +149,10 @@
 - name: Bring the restored data to the present keys
   ansible.builtin.include_role: {name: plainkube.cluster.rotate_keys, tasks_from: _after_restore, rolespec_validate: false}
   when: *has_rotated
+
+- name: Give the services the permissions that were refused before
+  ansible.builtin.include_role: *rights
+  when: __etcd_restore_lacks_rights is defined
 
 - name: End the grants that are left in the restored data
   plainkube.cluster._step: {do: grants.end_all}

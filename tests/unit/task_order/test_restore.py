@@ -9,7 +9,7 @@ from rotating_state import State
 from simulation.frame import Simulation
 from simulation.restore_machine import LIVE
 from simulation.restore_world import FILE, OLD, SNAPSHOT, Cluster, simulate_cluster
-from task_order.controller import SILENT
+from task_order.controller import FAILED, SILENT
 
 FOLDER = "/var/lib/etcd-restore/plainkube-restore"
 
@@ -98,6 +98,18 @@ def test_ingress_hosts_are_held_from_before_the_api_starts_until_their_turn(whol
     assert whole.calls.hosts("restored_ingress:hold") == whole.calls.hosts("restored_ingress:resume") == "ij"
     order = ("restored_ingress:hold", "etcd_restore:started", "units", "restored_ingress:resume", "delete_nodes")
     whole.calls.after("etcd_restore:checked").require_order(*order)
+
+
+def test_the_services_have_their_permissions_before_restored_pods_start(whole):
+    whole.calls.require_order("etcd_restore:finished", "role:control_plane/_rights", "restored_ingress:resume")
+    assert whole.calls.hosts("role:control_plane/_rights") == "a"
+
+
+def test_permissions_that_were_refused_are_applied_after_the_pods_have_started(play):
+    wish = {"etcd_restore_snapshot": str(FILE), "plainkube_accept_risks": ["no_manifest"]}
+    refused = Restore(play, Cluster("a", "a"), "ij", {"role:control_plane/_rights": FAILED}, **wish)
+    assert refused.calls.before("restored_ingress:resume").hosts("role:control_plane/_rights") == "a"
+    assert refused.calls.after("restored_ingress:resume").hosts("role:control_plane/_rights") == "a"
 
 
 def test_every_node_forgets_its_cache_before_a_new_smoke_test(whole):
