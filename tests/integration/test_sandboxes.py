@@ -62,6 +62,7 @@ EXPOSURES = {
     "pod-routes": 2.0,
     # It restores files with all their owners, modes and attributes.
     "volume-backup": 3.1,
+    "volume-backup-first": 2.0,
 }
 # Scores vary slightly between systemd releases.
 TOLERANCE = 0.2
