@@ -99,7 +99,7 @@
   plainkube.cluster._step: {do: grants.end_all}
   run_once: true
   register: __etcd_restore_grants
-  # A webhook whose pods do not run yet may refuse it. The last task tries again.
+  # A webhook whose pods do not run yet may refuse it. A later task tries again.
   ignore_errors: true
 
 # The snapshot may be older than a component, and no pod with a NetworkPolicy starts without kube-router's admission policy.
@@ -109,7 +109,7 @@
     - name: Apply the permissions of the cluster's own services
       ansible.builtin.include_role: &rights {name: plainkube.cluster.control_plane, tasks_from: _rights, rolespec_validate: false}
   rescue:
-    - name: Put the permissions off, because a webhook whose pods do not run yet may have refused them
+    - name: Note that the permissions need a second try after the pods have started
       ansible.builtin.set_fact: {__etcd_restore_lacks_rights: true}
 
 - name: Start controllers and schedulers and wait until they are ready
@@ -150,11 +150,12 @@
   ansible.builtin.include_role: {name: plainkube.cluster.rotate_keys, tasks_from: _after_restore, rolespec_validate: false}
   when: *has_rotated
 
-- name: Give the services the permissions that were refused before
-  ansible.builtin.include_role: *rights
-  when: __etcd_restore_lacks_rights is defined
-
 - name: End the grants that are left in the restored data
   plainkube.cluster._step: {do: grants.end_all}
   run_once: true
   when: __etcd_restore_grants is failed
+
+# Last, so that its failure leaves no grant working.
+- name: Give the services the permissions that were refused before
+  ansible.builtin.include_role: *rights
+  when: __etcd_restore_lacks_rights is defined

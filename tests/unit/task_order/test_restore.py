@@ -107,7 +107,9 @@ def test_the_services_have_their_permissions_before_restored_pods_start(whole):
 
 def test_permissions_that_were_refused_are_applied_after_the_pods_have_started(play):
     wish = {"etcd_restore_snapshot": str(FILE), "plainkube_accept_risks": ["no_manifest"]}
-    refused = Restore(play, Cluster("a", "a"), "ij", {"role:control_plane/_rights": FAILED}, **wish)
+    faults = dict.fromkeys(("grants:end_all", "role:control_plane/_rights"), FAILED)
+    refused = Restore(play, Cluster("a", "a"), "ij", faults, **wish)
+    refused.calls.after("restored_ingress:resume").require_order("grants:end_all", "role:control_plane/_rights")
     assert refused.calls.before("restored_ingress:resume").hosts("role:control_plane/_rights") == "a"
     assert refused.calls.after("restored_ingress:resume").hosts("role:control_plane/_rights") == "a"
 
