@@ -80,8 +80,15 @@ def stop(folder: str = FOLDER) -> None:
     if process and folder in text_of(f"/proc/{process}/cmdline"):
         with contextlib.suppress(ProcessLookupError):
             os.killpg(int(process), signal.SIGKILL)
-        wait_for(lambda: text_of(f"/proc/{process}/cmdline"), START_SECONDS, 0.05)
+        # The port is held by a child, which can outlive the leader for a moment.
+        wait_for(lambda: _has_members(process), START_SECONDS, 0.05)
     directories.remove(Path(folder))
+
+
+def _has_members(group: str) -> bool:
+    """Return whether a process group has a member other than zombies, which hold no files."""
+    stats = (text_of(f"{process}/stat").rpartition(")")[2].split() for process in Path("/proc").glob("[0-9]*"))
+    return any(fields[2:3] == [group] and fields[0] != "Z" for fields in stats)
 
 
 def copy_live(source: Mapping[str, Any], parent: str, claims: Sequence[str]) -> None:
