@@ -79,9 +79,7 @@ def _change_all(switches: Sequence[Switch]) -> None:
     except (PlainkubeError, OSError) as error:
         lines = [_text(error)]
         if saved := [one for one in begun if one.is_saved]:
-            lines += [
-                f"{one.name} was not running before, and keeps its new files." for one in begun if not one.is_saved
-            ]
+            lines += [f"{one.name} did not run before, so the new files stay." for one in begun if not one.is_saved]
             lines.append(_roll_back(saved))
         raise SwitchError("\n".join(lines)) from error
     for one in switches:
