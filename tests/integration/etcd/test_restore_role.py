@@ -5,12 +5,14 @@
 from __future__ import annotations
 
 import re
+import shutil
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
+from api_servers import ApiServer
 from backup_host import Host, laid_out
 from etcd_servers import V3_7, binaries, cluster, wait_until
 from restore_hosts import RestoreHosts
@@ -22,11 +24,16 @@ pytestmark = pytest.mark.long
 def hosts(tmp_path_factory: pytest.TempPathFactory) -> Iterator[RestoreHosts]:
     with cluster(V3_7, folder=tmp_path_factory.mktemp("role"), start=False) as servers:
         found = RestoreHosts(servers, binaries(V3_7))
+        # The role ends the grants through the API. This server has an etcd of its own, and so no part in the restore.
+        api = ApiServer(tmp_path_factory.mktemp("api"))
         try:
+            (found.folder / "state").mkdir()
+            shutil.copy(api.kubeconfig, found.folder / "state/admin.conf")
             found.start()
             yield found
         finally:
             found.stop()
+            api.stop()
 
 
 @pytest.fixture(scope="module")
