@@ -139,6 +139,7 @@ def test_check_mode_describes_a_file_and_fails_without_one(hosts: RestoreHosts, 
 def local_backups(hosts: RestoreHosts, tmp_path: Path) -> dict[str, Any]:
     """Take a local backup on m0, then one on m1. Return the variables with which a restore finds them."""
     program, member = laid_out(tmp_path / "program"), hosts.servers.member(0)
+    member.etcdctl("del", "/later")
     # Backups tell by this object that a restored cluster is still the same one.
     member.etcdctl(
         "put", "/registry/namespaces/kube-system", '{"metadata": {"uid": "1f0e5c1a-0000-4000-8000-000000000001"}}'
