@@ -209,6 +209,11 @@ def test_every_user_of_a_unit_is_created() -> None:
     )
 
 
+def test_the_weights_of_an_instance_count_against_the_other_services() -> None:
+    texts = [path.read_text() for path in TEMPLATES if path.stem.endswith("@.service")]
+    assert {"\nSlice=system.slice\n" in text for text in texts if "Weight=" in text} == {True}
+
+
 def test_systemd_starts_our_programs_through_a_program_of_the_distribution() -> None:
     """Under SELinux, one from /usr/local/lib would stay in systemd's own domain, which may not reach the API."""
     units = {path.name.partition(".")[0]: path.read_text() for path in TEMPLATES if ".service" in path.suffixes}
