@@ -14,7 +14,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any, Callable
 
-from .._base import commands, reading
+from .._base import commands, processes, reading
 from .._base.errors import PlainkubeError, shortened
 from .._base.http_client import Tls, ask
 from .._host.lifetimes import lifetime
@@ -85,12 +85,10 @@ def _units() -> dict[str, dict[str, Any]]:
     for block in printed.strip().split("\n\n"):
         unit = dict(line.split("=", 1) for line in block.splitlines())
         if unit["LoadState"] != "not-found":
-            try:
-                process = Path(f"/proc/{unit['MainPID']}/stat").read_text(encoding="utf-8").rpartition(") ")[2][:1]
-            except OSError:
-                process = ""
+            pid = int(unit["MainPID"])
+            process = processes.stat_of(pid)
             state = f"{unit['ActiveState']} ({unit['SubState']})"
-            units[unit["Id"]] = {"state": state, "pid": int(unit["MainPID"]), "process": process}
+            units[unit["Id"]] = {"state": state, "pid": pid, "process": process.state if process else ""}
     return units
 
 

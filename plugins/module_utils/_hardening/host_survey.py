@@ -121,7 +121,7 @@ def lacking(needs: Needs) -> list[str]:
 def _refuse_lockout(found: Survey) -> None:
     """Refuse what is certain to end Ansible's access. The guard would undo it too, but only after a while."""
     process = guard.ssh_process()
-    if "ssh-root-login" in found.controls and process and "\nUid:\t0\t" in text_of(f"{process}/status"):
+    if "ssh-root-login" in found.controls and process and "\nUid:\t0\t" in text_of(f"/proc/{process.pid}/status"):
         raise HardeningError(
             "Ansible logs in as root, which the control ssh-root-login would forbid. Nothing was changed. Use "
             "another ansible_user with sudo, or add ssh-root-login to host_hardening_skip."

@@ -18,7 +18,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from .._base import commands
+from .._base import commands, processes
 from .._base.atomic_files import write_atomically
 from .._base.errors import PlainkubeError
 from .._base.text_files import text_of
@@ -75,21 +75,18 @@ def confirm(component: str, run: str) -> str:
         return CONFIRMED
 
 
-def ssh_process(proc: str = "/proc") -> Path | None:
-    """Return the directory of the sshd process that serves this connection, or None if this is not SSH."""
-    pid = str(os.getpid())
-    while status := text_of(f"{proc}/{pid}/stat"):
-        if status.partition("(")[2].startswith("sshd"):
-            return Path(proc, pid)
-        pid = status.rpartition(")")[2].split()[1]
-    return None
+def ssh_process(proc: str = "/proc") -> processes.Stat | None:
+    """Return the sshd process that serves this connection, or None if this is not SSH."""
+    process = processes.stat_of(os.getpid(), proc)
+    while process and not process.name.startswith("sshd"):
+        process = processes.stat_of(process.parent, proc)
+    return process
 
 
 def connection() -> str:
     """Return what tells this SSH connection from all others, or an empty string if this is not SSH."""
     process = ssh_process()
-    started = text_of(f"{process}/stat").rpartition(")")[2].split()[19:20]
-    return " ".join([process.name, *started]) if process else ""
+    return f"{process.pid} {process.started}" if process else ""
 
 
 def roll_back(component: str, units: Mapping[str, Sequence[str]]) -> None:

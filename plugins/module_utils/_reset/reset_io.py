@@ -17,7 +17,7 @@ from itertools import groupby
 from pathlib import Path
 from typing import Any
 
-from .._base import commands
+from .._base import commands, processes
 from .._base.text_files import HEADER, is_rewritten
 from .._base.waiting import wait_for
 from .._contract import networks
@@ -218,16 +218,13 @@ def _directories(leavings: reset.Cleanups, etcd_data: str, mounts: Sequence[str]
 
 
 def _processes() -> Iterator[Process]:
-    for directory in matching("/proc/[0-9]*"):
-        fields = _text(f"{directory}/stat").rpartition(")")[2].split()
-        # Z: a zombie, which has already ended.
-        if len(fields) < 2 or fields[0] == "Z":
-            continue
+    for one in processes.living():
+        directory = f"/proc/{one.pid}"
         try:
             program = os.readlink(f"{directory}/exe").removesuffix(" (deleted)")  # noqa: PTH115
         except OSError:
             program = ""
-        yield Process(int(posixpath.basename(directory)), int(fields[1]), program, _text(f"{directory}/cgroup"))
+        yield Process(one.pid, one.parent, program, _text(f"{directory}/cgroup"))
 
 
 def _pods() -> dict[str, str]:

@@ -16,7 +16,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from .._base import commands
+from .._base import commands, processes
 from .._base.errors import shortened
 from .._base.plain_text import at
 from .._base.text_files import text_of
@@ -81,14 +81,8 @@ def stop(folder: str = FOLDER) -> None:
         with contextlib.suppress(ProcessLookupError):
             os.killpg(int(process), signal.SIGKILL)
         # The port is held by a child, which can outlive the leader for a moment.
-        wait_for(lambda: _has_members(process), START_SECONDS, 0.05)
+        wait_for(lambda: any(one.group == int(process) for one in processes.living()), START_SECONDS, 0.05)
     directories.remove(Path(folder))
-
-
-def _has_members(group: str) -> bool:
-    """Return whether a process group has a member other than zombies, which hold no files."""
-    stats = (text_of(f"{process}/stat").rpartition(")")[2].split() for process in Path("/proc").glob("[0-9]*"))
-    return any(fields[2:3] == [group] and fields[0] != "Z" for fields in stats)
 
 
 def copy_live(source: Mapping[str, Any], parent: str, claims: Sequence[str]) -> None:

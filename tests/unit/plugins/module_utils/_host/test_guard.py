@@ -78,9 +78,9 @@ def test_the_connection_is_the_nearest_sshd(tmp_path, monkeypatch):
         (1, "systemd", 0),
     ):
         (tmp_path / str(pid)).mkdir()
-        (tmp_path / f"{pid}/stat").write_text(f"{pid} ({name}) S {parent} 0")
+        (tmp_path / f"{pid}/stat").write_text(f"{pid} ({name}) S {parent}" + " 0" * 48)
     monkeypatch.setattr(guard.os, "getpid", lambda: 9)
-    assert guard.ssh_process(str(tmp_path)) == tmp_path / "7"
+    assert guard.ssh_process(str(tmp_path)).pid == 7
     monkeypatch.setattr(guard.os, "getpid", lambda: 1)
     assert guard.ssh_process(str(tmp_path)) is None
 
