@@ -12,7 +12,11 @@ all:
   children:
     etcd:
       hosts:
-        alpha: {ansible_host: 10.89.72.11}
+        alpha:
+          ansible_host: 10.89.72.11
+          host_firewall_ports:
+            - {port: 80, purpose: the old controller}
+            - {port: 443, purpose: the old controller}
     control_plane:
       hosts:
         alpha:
