@@ -60,7 +60,8 @@ def labs(tmp_path_factory, with_helm):
     for lab in (production, twin):
         lab.renew()
     folder = tmp_path_factory.mktemp("store")
-    with backup_store(production, folder) as repository:
+    # Production's gateway disappears with its last host.
+    with backup_store(twin, folder) as repository:
         own = {"plainkube_backup_repository": repository, "plainkube_backup_environment": STORE_ACCESS}
         theirs = {
             "plainkube_twin_repository": repository,
