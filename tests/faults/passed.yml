@@ -15,6 +15,7 @@ test_evidence.py: {attempts: 1, commit: e8e56552547932b5b6fe14ea056023af5ce9fbb7
 test_examples.py: {attempts: 1, commit: 0c4571755f2c982f7d15fae5fc50d5ca47fd84d0, content: 594405a060598be2b334, minutes: 1}
 test_explain_node.py: {attempts: 1, commit: e8e56552547932b5b6fe14ea056023af5ce9fbb7, content: 129861b0e41859ae7551, minutes: 8}
 test_habits.py: {attempts: 1, commit: 0c4571755f2c982f7d15fae5fc50d5ca47fd84d0, content: e8fd6baf95100ad27bcd, minutes: 6}
+test_host_python.py: {attempts: 1, commit: 33e767d8d5db8cd90c9e67b6388ceb372b15c433, content: 89233c70a631f47c4654, minutes: 3}
 test_hosts_come_and_go.py: {attempts: 1, commit: 426369366c39fbebfa3dcbe6deedd161e0393452, content: ed402f059f44480869a2, minutes: 14}
 test_ingress_controllers.py: {attempts: 1, commit: 783c1ae532684bb14aa6909b524b8c333e295311, content: 2d50bf3000734e8084d7, minutes: 14}
 test_installed_collection.py: {attempts: 1, commit: 3aad2c2b1c31add6fbf6ec82f04d02a579609fb5, content: 084f43b6f07e83c15155, minutes: 5}
