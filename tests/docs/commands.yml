@@ -71,6 +71,10 @@ last:
   - command: export KUBECONFIG=~/.plainkube/production/admin.conf
     values: {~/.plainkube/production: $LAB/state}
     add: '&& test -s "$KUBECONFIG"'
+  - {command: pip install molecule, before: *project}
+  - command: cp "$COLLECTION/extensions/trial/molecule.yml" .
+    where: controller
+    before: COLLECTION=$PWD; cd project
   # In a separate virtual environment. Building the image would need a registry.
   - command: pip install ansible-builder
     before: python3 -m venv builder; PATH="$PWD/builder/bin:$PATH"
@@ -142,10 +146,10 @@ last:
 
   # Host networking
   - {command: nft -f, before: echo table inet documented > /root/own.nft, add: /root/own.nft}
+  - systemctl stop plainkube-firewall
   # These units do not exist in this lab.
   - {command: systemctl status plainkube-unit-metrics, status: 4}
   - {command: systemctl stop plainkube-drill, status: 5}
-  - {command: systemctl stop plainkube-firewall, status: 5}
   - {command: "curl -v telnet://10.96.0.10:53", add: --max-time 5, status: 28}
   - command: curl --connect-to shop.example.org:443:192.0.2.21:8443 https://shop.example.org/
     values: {"192.0.2.21:8443": "10.89.84.11:443"}
@@ -193,6 +197,7 @@ last:
       echo '{tenants: {demo: {profile: small, namespaces: [demo], isolated: false}}, profiles: {small: {quotas: {pods: {hard: {pods: 20}}}}}}' > tenants.yml
   - ansible-playbook -i <inventory> playbooks/apply_quotas.yml -e quota_file=tenants.yml --check --diff
   - ansible-playbook -i <inventory> playbooks/apply_quotas.yml -e quota_file=tenants.yml
+  - {command: kubectl describe resourcequota tenant.objects, add: --namespace demo}
   - ansible-playbook -i inventories/mine playbooks/apply_guard_rails.yml
   - command: ansible-playbook playbooks/audit_workloads.yml -e workload_audit_manifests=deploy/ -e workload_audit_report_sarif=audit.sarif
     values: {deploy/: docs/examples/demo.yml}
@@ -286,6 +291,11 @@ followed:
 elsewhere:
   tests/faults/test_status.py::test_the_timer_renews_a_certificate:
     - ansible-playbook -i <inventory> playbooks/schedule_regular_run.yml --vault-password-file ~/.vault-password
+    - journalctl -u 'plainkube-run-*'
+  tests/faults/test_three_hosts.py::test_a_held_address_is_free_once_its_entry_is_deleted:
+    - kubectl -n kube-system edit configmap plainkube-load-balancer
+  tests/faults/test_year.py::test_an_ingress_gets_a_certificate_and_a_new_one_without_a_lost_request:
+    - kubectl describe certificate,order,challenge
   tests/integration/api/test_reclaim_policy.py::test_the_commands_of_the_manual_keep_bind_and_free_a_volume:
     - kubectl label pv <volume> plainkube.io/keep=true
     - >-
@@ -340,6 +350,12 @@ elsewhere:
     - ansible-playbook -i <inventory> playbooks/upgrade_cluster.yml -e plainkube_kubernetes_version=1.37.3
     - ansible-playbook -i <inventory> playbooks/upgrade_cluster.yml -e plainkube_kubernetes_version=1.37.3 -e upgrade_stop_after=soak
     - ansible-playbook -i <inventory> playbooks/upgrade_cluster.yml -e upgrade_roll_back=true
+  tests/faults/test_volumes.py::test_the_units_work_in_their_sandbox_and_a_node_opens_no_other_repository:
+    - systemctl start volume-backup@rehearse
+    - systemctl start volume-backup@backup volume-backup@check
+    - journalctl -u 'volume-backup@*'
+  tests/faults/test_volumes.py::test_a_failing_dump_fails_the_backup_and_the_check:
+    - ansible-playbook -i <inventory> playbooks/backup_volumes.yml
   tests/faults/test_volumes.py::test_a_move_loses_no_commit_and_needs_no_repository:
     - ansible-playbook -i <inventory> playbooks/move_volume.yml -e claim=<namespace>/<claim> -e to=<node>
   tests/faults/test_volumes.py::test_a_deleted_namespace_gets_its_data_back:

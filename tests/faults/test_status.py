@@ -177,7 +177,7 @@ def test_the_timer_renews_a_certificate(cluster):
         wait_for("a new certificate", lambda: lab.ssh("beta", f"cat {CERTIFICATE}") != short, 240)
         wait_for("the end", lambda: lab.ssh("alpha", f"systemctl is-active {UNIT}", fatal=False) == "inactive\n", 180)
     finally:
-        journal = lab.ssh("alpha", f"journalctl --output=cat -u {UNIT}")
+        journal = lab.ssh("alpha", "journalctl --output=cat -u 'plainkube-run-*'")
         print(journal)
     state = cluster.status()
     assert (state["well"], state["regular_run"]["state"]) == (True, "succeeded")

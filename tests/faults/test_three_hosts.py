@@ -140,6 +140,20 @@ def test_a_service_says_why_it_is_not_served(lab):
         core.delete_namespaced_service(name, "default")
 
 
+def test_a_held_address_is_free_once_its_entry_is_deleted(lab):
+    core, spec = api_at(lab, "alpha"), {"type": "LoadBalancer", "selector": {"app": "none"}, "ports": [{"port": 80}]}
+    core.create_namespaced_service("kube-public", {"metadata": {"name": "next"}, "spec": spec})
+
+    def status():
+        return core.read_namespaced_service("next", "kube-public").status
+
+    wait_for("the reason", lambda: "still held" in str(status().conditions), 30)
+    editor = f"KUBECONFIG=/etc/kubernetes/admin.conf KUBE_EDITOR='sed -i /{FREE}/d'"
+    lab.ssh("alpha", f"{editor} kubectl -n kube-system edit configmap plainkube-load-balancer")
+    wait_for("the address", lambda: [one.ip for one in status().load_balancer.ingress or ()] == [FREE], 30)
+    core.delete_namespaced_service("next", "kube-public")
+
+
 def accepts(place):
     try:
         socket.create_connection(place, 3).close()

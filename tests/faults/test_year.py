@@ -106,6 +106,7 @@ def test_an_ingress_gets_a_certificate_and_a_new_one_without_a_lost_request(clus
             return [served_serial(node.address, SITE, server.root) for node in lab.nodes.values()]
 
         wait_for("a certificate", lambda: "failed" not in str(ask()), 120)
+        assert "Certificate is up to date" in cluster.kubectl("-n shop describe certificate,order,challenge")
         seen, end = Counter(), time.monotonic() + LIFETIME + 5
         while time.monotonic() < end:
             seen.update(ask())
