@@ -146,7 +146,6 @@ last:
 
   # Host networking
   - {command: nft -f, before: echo table inet documented > /root/own.nft, add: /root/own.nft}
-  - systemctl stop plainkube-firewall
   # These units do not exist in this lab.
   - {command: systemctl status plainkube-unit-metrics, status: 4}
   - {command: systemctl stop plainkube-drill, status: 5}
@@ -277,7 +276,8 @@ last:
     before: *repository
     values: {<cluster>: faults-documentation, <lineage>: none, "24 ...": "24"}
 
-  # Reinstall everything and return the cluster to its initial state
+  # Reinstall everything and return the cluster to its initial state. Until then, the firewall's check would fail.
+  - systemctl stop plainkube-firewall
   - ansible -i <inventory> etcd:control_plane:workers -b -m ansible.builtin.shell -a 'rm -f /opt/plainkube/*/*/.plainkube.json'
   - ansible-playbook -i <inventory> site.yml
   - ansible-playbook -i inventories/mine site.yml

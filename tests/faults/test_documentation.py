@@ -90,4 +90,6 @@ def test_a_documented_command_works(shell: Shell, step: Step) -> None:
     page, text = DOCUMENTED.get(step.command, ("tests/docs/commands.yml", ""))
     place, script = PLAN.place(step), PLAN.script(step, text)
     done = shell(place, script.replace(".venv/bin/", ""))
-    assert done.returncode in (0, step.status, ENDED_BY_READER), f"{page}, on {place}:\n{script}\n{done.stdout[-3000:]}"
+    # Ansible names the cause before a long result.
+    cause = "".join(done.stdout.partition("[ERROR]")[1:])[:3000] or done.stdout[-3000:]
+    assert done.returncode in (0, step.status, ENDED_BY_READER), f"{page}, on {place}:\n{script}\n{cause}"
