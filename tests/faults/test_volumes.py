@@ -109,7 +109,8 @@ def test_another_repository_gets_the_volumes_without_the_timer(world):
 def test_the_units_work_in_their_sandbox_and_a_node_opens_no_other_repository(world):
     for units in ("volume-backup@backup volume-backup@check", "volume-backup@rehearse"):
         world.lab.each([*world.lab.nodes], f"systemctl start {units}")
-    assert "restored and verified" in world.lab.ssh("node-3", "journalctl -u 'volume-backup@*'")
+    for units in ("volume-backup@rehearse", "'volume-backup@*'"):
+        assert "restored and verified" in world.lab.ssh("node-3", f"journalctl -u {units}")
     environment = "set -a; . /etc/plainkube/volume-backup/environment; RESTIC_REPOSITORY=${RESTIC_REPOSITORY%/*}"
     other = f"{environment}/volumes-{NAME}-node-2; restic snapshots 2>&1"
     assert "wrong password" in world.lab.ssh("node-3", other, fatal=False)
