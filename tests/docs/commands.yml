@@ -44,7 +44,7 @@ last:
   - make dev
   - make help
   - make kubeconfig
-  - make fuzz
+  - {command: make fuzz, add: SEED=2798413513}
   - make site
   - make execution-environment
   - {command: export KUBECONFIG=$(make -s kubeconfig), add: '&& test -s "$KUBECONFIG"'}

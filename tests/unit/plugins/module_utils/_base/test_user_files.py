@@ -19,9 +19,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files
 from hypothesis import given
 from hypothesis import strategies as st
 
+# JSON escapes a character with up to 12, and a key can have 1,024 with its quotes.
+KEYS = st.text(max_size=1022 // 12)
 DATA = st.recursive(
     st.none() | st.booleans() | st.integers(-(2**63), 2**63) | st.text(),
-    lambda inner: st.lists(inner, max_size=4) | st.dictionaries(st.text(), inner, max_size=4),
+    lambda inner: st.lists(inner, max_size=4) | st.dictionaries(KEYS, inner, max_size=4),
     max_leaves=12,
 )
 
@@ -171,6 +173,12 @@ def test_json_may_escape_an_emoji():
 def test_json_may_have_characters_that_yaml_would_misread():
     data = {"a": "b \x85 c \u2028 d\x7f\uffff"}
     assert read(json.dumps(data, ensure_ascii=False)) == [data]
+
+
+@pytest.mark.parametrize("text", ['{{"a": 1,\n"{}": 2}}', 'a: 1\n"{}": 2'])
+def test_the_longest_key(text):
+    assert read(text.format("k" * 1022)) == [{"a": 1, "k" * 1022: 2}]
+    assert "line 2" in refusal(text.format("k" * 1023))
 
 
 def test_a_python_without_pyyaml_is_named(monkeypatch):
