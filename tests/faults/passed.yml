@@ -1,9 +1,12 @@
 ---
 # The last run of each file. One without content has failed. Only make faults writes this.
 test_applications.py: {attempts: 1, commit: 915c49037d305e27ca88e87f6611b0905ecac19f, content: 742c0ad7a15f2ea3c0b9, minutes: 9}
-test_awx_jobs.py: {attempts: 1, commit: 997bbec230aed294eb14acf6c3d807f53f9b1021, content: 9c7980fc624cc3de044f, minutes: 11}
+test_awx_jobs.py: {attempts: 1, commit: f28ec0711b1a3b9d80955aa85b5d0217a221aab6, content: a47f57954e2db6c2960b, minutes: 21}
 test_changes.py: {attempts: 1, commit: eb1fc2544c223860c36601b8ca7af299bb02170b, content: 44dce4a355818b5d7180, minutes: 18}
-test_documentation.py: {attempts: 1, commit: c7d7ed57daed46dc51d39b9bf277cae9df004c70, minutes: 28}
+test_closed_ingress.py: {attempts: 1, commit: 5ac91a5a861e4346c7a5974ed9e5d56cd70a0d49, content: 3bce51e94e7bfbae5c2d, minutes: 14}
+test_closed_policies.py: {attempts: 1, commit: 5ac91a5a861e4346c7a5974ed9e5d56cd70a0d49, content: 30c4e7d12fced8217b23, minutes: 14}
+test_dead_ends.py: {attempts: 1, commit: 5ac91a5a861e4346c7a5974ed9e5d56cd70a0d49, content: 015f302782ec28987fd6, minutes: 50}
+test_documentation.py: {attempts: 3, commit: 5ac91a5a861e4346c7a5974ed9e5d56cd70a0d49, content: 9875e917548e4cd1efb0, minutes: 23}
 test_drills.py: {attempts: 1, commit: e8e56552547932b5b6fe14ea056023af5ce9fbb7, content: dbe6e746c3090fcea7bd, minutes: 22}
 test_edge.py: {attempts: 1, commit: 5c3467efbcb5bd427765ffe6c43a627a7b53c45c, content: 736a2ea911ce4879dee7, minutes: 10}
 test_edge_pair.py: {attempts: 1, commit: 783c1ae532684bb14aa6909b524b8c333e295311, content: 7f96e792b4299824d41c, minutes: 18}
