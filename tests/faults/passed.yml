@@ -4,6 +4,7 @@ test_applications.py: {attempts: 1, commit: 915c49037d305e27ca88e87f6611b0905eca
 test_awx_jobs.py: {attempts: 1, commit: f28ec0711b1a3b9d80955aa85b5d0217a221aab6, content: a47f57954e2db6c2960b, minutes: 21}
 test_changes.py: {attempts: 1, commit: eb1fc2544c223860c36601b8ca7af299bb02170b, content: 44dce4a355818b5d7180, minutes: 18}
 test_closed_ingress.py: {attempts: 1, commit: 5ac91a5a861e4346c7a5974ed9e5d56cd70a0d49, content: 3bce51e94e7bfbae5c2d, minutes: 14}
+test_closed_membership.py: {attempts: 1, commit: c510bd62e6827c3528182a9cc4245197a9cfac07, content: 495f558f4d584cb91e80, minutes: 14}
 test_closed_policies.py: {attempts: 1, commit: 5ac91a5a861e4346c7a5974ed9e5d56cd70a0d49, content: 30c4e7d12fced8217b23, minutes: 14}
 test_closed_tenants.py: {attempts: 1, commit: 5ac91a5a861e4346c7a5974ed9e5d56cd70a0d49, content: f9218caea370106eb9d5, minutes: 8}
 test_dead_ends.py: {attempts: 1, commit: 5ac91a5a861e4346c7a5974ed9e5d56cd70a0d49, content: 015f302782ec28987fd6, minutes: 50}
